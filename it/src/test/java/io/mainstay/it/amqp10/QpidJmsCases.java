@@ -86,6 +86,11 @@ abstract class QpidJmsCases extends JmsCases {
     @Test
     void queueWithAPrefixInItsNameIsReachable() throws Exception {
         Session session = session();
+        for (String prefix : List.of("queue://", "temp-queue://")) {
+            send(session, session.createQueue("queue://" + prefix + name), "old");
+            send(session, session.createQueue(prefix + name), "new");
+            expect(session.createConsumer(session.createQueue(prefix + name)), "old", "new");
+        }
         send(session, session.createQueue("queue://topic://" + name), "kept");
         expect(
                 session.createConsumer(session.createQueue("/queues/topic%3A%2F%2F" + name)),

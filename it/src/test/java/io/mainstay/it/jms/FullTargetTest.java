@@ -191,6 +191,37 @@ class FullTargetTest extends JmsTestBase {
         expect(session.createConsumer(session.createQueue(name + "b")), "both");
     }
 
+    @Test
+    void deadLetterWithAtMostOnceIsDropped() throws Exception {
+        fill(session(), name, Map.of());
+        try (var connection = amqp()) {
+            var channel = connection.createChannel();
+            for (String strategy : List.of("at-most-once", "at-least-once")) {
+                channel.queueDeclare(
+                        strategy,
+                        true,
+                        false,
+                        false,
+                        Map.of(
+                                "x-queue-type",
+                                "quorum",
+                                "x-dead-letter-exchange",
+                                "",
+                                "x-dead-letter-routing-key",
+                                name,
+                                "x-dead-letter-strategy",
+                                strategy));
+                channel.basicPublish("", strategy, null, new byte[1]);
+                channel.basicReject(
+                        channel.basicGet(strategy, false).getEnvelope().getDeliveryTag(), false);
+                // A deletion waits for the dead letter.
+                channel.queueDelete(strategy);
+                assertThat(channel.messageCount(name))
+                        .isEqualTo(strategy.equals("at-most-once") ? 1 : 2);
+            }
+        }
+    }
+
     /// Declares a queue for one message, and sends `first` to it.
     private Queue fill(Session session, String queue, Map<String, Object> overrides)
             throws Exception {

@@ -60,6 +60,11 @@ public interface OutgoingMessage {
         return false;
     }
 
+    /// Whether a full queue drops this handoff instead of parking it.
+    default boolean dropsIfFull() {
+        return false;
+    }
+
     /// Returns this message with [#parksIfFull] set.
     default OutgoingMessage parkable() {
         return new ParkableMessage(this);

@@ -1,12 +1,14 @@
 package io.mainstay.messaging.client;
 
-import io.mainstay.common.Check;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
-import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.api.QueueSettings;
+import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
@@ -18,10 +20,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Moves messages from one queue to another, in order and in batches. Each message is fetched,
-/// published to the target, and acked in the source once the target has stored it durably. A
-/// message that the target does not confirm is requeued at its original position, and the move
-/// stops. A crash can leave a message in both queues, but never loses it.
+/// Moves messages from one queue to another, in order and in batches. Each batch is one transaction. The move stops when the target is full or a commit fails.
 ///
 /// Moves at most as many messages as were ready at the start, so that a target that routes them
 /// back cannot cause an endless loop. One instance serves one request, on one event loop.
@@ -46,7 +45,8 @@ final class MessageMover {
     private long remaining;
     private long moved;
     private long movedBytes;
-    private int unconfirmed;
+    private long spaceMessages = Long.MAX_VALUE;
+    private long spaceBytes = Long.MAX_VALUE;
     private boolean sourceEmpty;
     private String stopReason = "";
 
@@ -78,20 +78,48 @@ final class MessageMover {
                 || !stopReason.isEmpty()
                 || movedBytes >= MAX_CALL_BYTES) {
             finish();
-        } else {
+        } else if (target.settings().overflow() == QueueSettings.Overflow.DROP_HEAD) {
             fetchNext();
+        } else {
+            session.inspect(
+                    target,
+                    this::onTargetInspected,
+                    failure -> {
+                        stopReason = failure.message();
+                        finish();
+                    });
         }
     }
 
+    /// A batch that does not fit would fail as a whole.
+    private void onTargetInspected(QueueStats stats) {
+        QueueSettings limits = target.settings();
+        spaceMessages =
+                limits.maxLength() < 0
+                        ? Long.MAX_VALUE
+                        : limits.maxLength() - stats.ready() - stats.unacked();
+        if (limits.maxBytes() >= 0) {
+            spaceBytes = limits.maxBytes() - stats.bytes();
+        }
+        fetchNext();
+    }
+
     private void fetchNext() {
-        if (batch.size() < Math.min(MAX_BATCH_MESSAGES, remaining)
+        if (batch.size() < Math.min(Math.min(MAX_BATCH_MESSAGES, remaining), spaceMessages)
                 && batchBytes < MAX_BATCH_BYTES
                 && !sourceEmpty) {
-            session.get(source, false, this::onFetched);
+            session.get(
+                    source,
+                    false,
+                    Math.clamp(spaceBytes - batchBytes, 0, Integer.MAX_VALUE),
+                    this::onFetched);
         } else if (batch.isEmpty()) {
+            if (spaceMessages <= 0) {
+                stopReason = "the target queue is full and rejects messages";
+            }
             finish();
         } else {
-            publish();
+            commit();
         }
     }
 
@@ -101,8 +129,7 @@ final class MessageMover {
                 batch.add(delivery);
                 batchBytes += delivery.message().bodyBytes();
             }
-            case GetOutcome.TooLarge unexpected ->
-                    throw new Check.InvariantViolation("A get without a limit got " + unexpected);
+            case GetOutcome.TooLarge _ -> spaceMessages = 0;
             case GetOutcome.Empty none -> sourceEmpty = true;
             case GetOutcome.Failed(var reason, String message) -> {
                 sourceEmpty = true;
@@ -112,12 +139,15 @@ final class MessageMover {
         fetchNext();
     }
 
-    private void publish() {
-        unconfirmed = batch.size();
-        for (int i = 0; i < batch.size(); i++) {
-            session.publish(copy(batch.get(i).message()), List.of(target), this::onPublished, i);
+    private void commit() {
+        List<Transaction.PendingPublish> publishes = new ArrayList<>();
+        List<PendingSettlement> acks = new ArrayList<>();
+        for (Delivery delivery : batch) {
+            publishes.add(
+                    new Transaction.PendingPublish(copy(delivery.message()), List.of(target)));
+            acks.add(new PendingSettlement(source, null, delivery.sequence(), Settlement.ACK));
         }
-        session.flush();
+        session.commit(new Transaction(publishes, acks), this::onCommitted);
     }
 
     /// Copies the message unchanged. It is published only to the target queue, not routed through
@@ -141,30 +171,16 @@ final class MessageMover {
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 
-    private void onPublished(long index, PublishOutcome outcome) {
-        Delivery delivery = batch.get((int) index);
-        switch (outcome) {
-            case CONFIRMED -> {
-                session.settleFetched(source, delivery.sequence(), Settlement.ACK);
-                moved++;
-                remaining--;
-                movedBytes += delivery.message().bodyBytes();
-            }
-            case REJECTED -> requeue(delivery, "the target queue is full and rejects messages");
-            case FAILED ->
-                    requeue(
-                            delivery,
-                            "the target queue did not confirm a message, which may now be in both queues");
+    /// The end of the session requeues the messages of a failed commit.
+    private void onCommitted(boolean success) {
+        if (success) {
+            moved += batch.size();
+            remaining -= batch.size();
+            movedBytes += batchBytes;
+        } else {
+            stopReason = "the last batch was not confirmed; a queue is full or unavailable";
         }
-        unconfirmed--;
-        if (unconfirmed == 0) {
-            nextBatch();
-        }
-    }
-
-    private void requeue(Delivery delivery, String reason) {
-        session.settleFetched(source, delivery.sequence(), Settlement.REQUEUE);
-        stopReason = reason;
+        nextBatch();
     }
 
     private void finish() {

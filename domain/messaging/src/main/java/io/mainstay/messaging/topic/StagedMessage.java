@@ -15,7 +15,8 @@ record StagedMessage(
         ByteBuffer properties,
         ByteBuffer body,
         @Nullable PublishId publishId,
-        @Nullable HandoffId handoffId)
+        @Nullable HandoffId handoffId,
+        boolean isInRun)
         implements OutgoingMessage {
 
     static StagedMessage copyOf(OutgoingMessage message) {
@@ -28,7 +29,8 @@ record StagedMessage(
                 ByteBuffer.allocate(properties.remaining()).put(properties).flip(),
                 body,
                 message.publishId(),
-                message.handoffId());
+                message.handoffId(),
+                message.isInRun());
     }
 
     @Override

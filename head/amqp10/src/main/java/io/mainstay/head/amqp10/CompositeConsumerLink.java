@@ -45,7 +45,11 @@ final class CompositeConsumerLink extends QueueSourceLink implements JmsConsumer
             return !source.isDynamic()
                             && source.getAddress() != null
                             && NodeAddress.parseTerminus(
-                                            source.getAddress(),
+                                            NodeAddress.preferExisting(
+                                                    source.getAddress(),
+                                                    JmsNodeType.ofCapabilities(
+                                                            source.getCapabilities()),
+                                                    jms::isExistingQueue),
                                             JmsNodeType.ofCapabilities(source.getCapabilities()))
                                     instanceof NodeAddress.Jms(JmsDestination named)
                             && JmsConsumer.hasSeveralQueues(named)

@@ -114,7 +114,11 @@ final class ConsumerLink extends QueueSourceLink implements ClientConsumer.Liste
         SourceFilters filters = SourceFilters.of(source, connection.listener().clock()::wallMs);
         CompletableFuture<QueueView> found =
                 switch (NodeAddress.parseTerminus(
-                        Objects.requireNonNullElse(source.getAddress(), ""), type)) {
+                        NodeAddress.preferExisting(
+                                Objects.requireNonNullElse(source.getAddress(), ""),
+                                type,
+                                connection.jms()::isExistingQueue),
+                        type)) {
                     case NodeAddress.Exchange _ ->
                             throw Amqp10Exception.invalidField(
                                     "A source cannot be an exchange: bind a queue, and use /queues/QUEUE");

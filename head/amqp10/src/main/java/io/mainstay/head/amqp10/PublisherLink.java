@@ -67,7 +67,11 @@ final class PublisherLink extends ReceivingLink {
         } else if (wanted.getAddress() == null || wanted.getAddress().isEmpty()) {
             acceptTarget(actual, null);
         } else {
-            target = NodeAddress.parseTerminus(wanted.getAddress(), type);
+            target =
+                    NodeAddress.parseTerminus(
+                            NodeAddress.preferExisting(
+                                    wanted.getAddress(), type, connection.jms()::isExistingQueue),
+                            type);
             await(prepare(target), _ -> acceptTarget(actual, null));
         }
     }
@@ -94,7 +98,7 @@ final class PublisherLink extends ReceivingLink {
                     route.exchange(),
                     Objects.requireNonNullElse(message.properties().getSubject(), ""));
         }
-        return target == null ? message.to() : target;
+        return target == null ? message.to(connection.jms()::isExistingQueue) : target;
     }
 
     private boolean isReady(NodeAddress address) throws ClientException {

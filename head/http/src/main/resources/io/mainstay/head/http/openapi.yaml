@@ -3441,7 +3441,7 @@ paths:
     post:
       tags: [messaging]
       operationId: moveMessages
-      summary: Moves messages, in order and unchanged, to another queue of the virtual host. A message that the target does not confirm stays in the source. A crash during the move can leave a message in both queues. Requires the OPERATOR role.
+      summary: Moves messages, in order and unchanged, to another queue of the virtual host. Each batch is a transaction. The move stops when the target is full. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Move" } } }
       responses:

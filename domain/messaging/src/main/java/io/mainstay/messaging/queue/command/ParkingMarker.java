@@ -5,7 +5,7 @@ import io.mainstay.kernel.group.FormatLevel;
 import java.util.Arrays;
 
 /// Asks the full targets of a publish command to park the message instead of rejecting it. A
-/// [QueueCommand.Handoff] needs no marker.
+/// [QueueCommand.Handoff] is parked without a marker, and dropped with one.
 ///
 /// The marker is a last pair among the targets, with an id that no queue has.
 public final class ParkingMarker {

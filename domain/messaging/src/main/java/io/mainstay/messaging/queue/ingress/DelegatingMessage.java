@@ -64,6 +64,11 @@ interface DelegatingMessage extends OutgoingMessage {
     }
 
     @Override
+    default boolean dropsIfFull() {
+        return message().dropsIfFull();
+    }
+
+    @Override
     default boolean parksIfFull() {
         return message().parksIfFull();
     }

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 /// Delays the deletion of a queue until the dead letters that its consumers have caused are stored.
 /// A later leader cannot route them once the queue has left the topology. Apply thread only.
 final class DeletionBarrier {
-    /// An unavailable target must not prevent the deletion. Its dead letters then depend on this leader.
+    /// The deletion fails if a target is unavailable for this long.
     static final long TIMEOUT_MS = 10_000;
 
     /// @param upTo the number of the last dead letter to wait for
@@ -41,7 +41,7 @@ final class DeletionBarrier {
     /// Returns false if there is nothing to wait for; `then` does not run in that case.
     ///
     /// @param then also runs if the queue closes
-    boolean await(Runnable then) {
+    boolean await(Runnable then, Runnable onTimeout) {
         if (pending.isEmpty()) {
             return false;
         }
@@ -51,7 +51,7 @@ final class DeletionBarrier {
                 dispatcher.nowMs() + TIMEOUT_MS,
                 () -> {
                     if (waiters.remove(waiter)) {
-                        then.run();
+                        onTimeout.run();
                     }
                 });
         return true;

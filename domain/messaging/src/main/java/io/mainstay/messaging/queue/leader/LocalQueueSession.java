@@ -194,6 +194,16 @@ public final class LocalQueueSession implements LeaderSession {
                 rejection);
     }
 
+    private void rejectDelete(LeaderQueue queue, Consumer<CountOutcome> done) {
+        CountOutcome outcome =
+                new CountOutcome.Rejected(
+                        MessagingError.PRECONDITION_FAILED,
+                        queue.displayName()
+                                + " has dead letters for an unavailable queue; retry, or unbind that queue");
+        outbox.add(() -> done.accept(outcome));
+        dispatcher.markForFlush(outbox);
+    }
+
     private static void onRejected(
             Rejected<?> rejection, Runnable onNotFound, Consumer<Rejected<?>> failed) {
         if (rejection.reason() == MessagingError.NOT_FOUND) {
@@ -224,7 +234,8 @@ public final class LocalQueueSession implements LeaderSession {
                             && target instanceof LeaderQueue source
                             && source != awaited
                             && source.deletionBarrier.await(
-                                    () -> checkDelete(queue, ifUnused, ifEmpty, source, done))) {
+                                    () -> checkDelete(queue, ifUnused, ifEmpty, source, done),
+                                    () -> rejectDelete(source, done))) {
                         return;
                     }
                     CountOutcome outcome =

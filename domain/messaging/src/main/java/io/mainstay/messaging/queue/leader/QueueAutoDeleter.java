@@ -25,7 +25,12 @@ final class QueueAutoDeleter {
             return false;
         }
         pending = true;
-        if (!queue.deletionBarrier.await(() -> onDeadLettersStored(stillDue, onAttempted))) {
+        if (!queue.deletionBarrier.await(
+                () -> onDeadLettersStored(stillDue, onAttempted),
+                () -> {
+                    onAttempted.run();
+                    retry(stillDue);
+                })) {
             delete(stillDue, onAttempted);
         }
         return true;

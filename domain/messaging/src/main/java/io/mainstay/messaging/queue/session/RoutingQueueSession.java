@@ -151,7 +151,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         GroupRoute route = route(group);
         route.unflushed = true;
         long[] targets = PublishTargets.of(queues, message.priority(), delayStartMs);
-        if (message.parksIfFull()
+        if ((message.handoffId() == null ? message.parksIfFull() : message.dropsIfFull())
                 && queues.getFirst().type() != QueueView.Type.DELAYED
                 && groups.formatLevel() >= ParkingMarker.LEVEL) {
             targets = ParkingMarker.append(targets);

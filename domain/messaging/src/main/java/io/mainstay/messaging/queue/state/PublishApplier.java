@@ -125,9 +125,8 @@ final class PublishApplier {
         boolean allStored = true;
         int stored = 0;
         long[] targets = publish.targets();
-        boolean parks =
-                (once != null && once.windows() == handoffs.received)
-                        || ParkingMarker.isIn(targets);
+        boolean isHandoff = once != null && once.windows() == handoffs.received;
+        boolean parks = isHandoff || ParkingMarker.isIn(targets);
         long expiresMs = publish.ttlMs() < 0 ? -1 : timeMs + publish.ttlMs();
         QueueEntry entry =
                 new QueueEntry(
@@ -154,6 +153,10 @@ final class PublishApplier {
             boolean fits = isDecided || hasSpace(queue, 1, publish.bodyBytes());
             if (fits) {
                 queue.add((int) targets[i + 1], entry);
+            } else if (isHandoff
+                    && ParkingMarker.isIn(targets)
+                    && !queue.overflowed.keepsRejected) {
+                continue;
             } else if (parks || queue.overflowed.keepsRejected) {
                 queue.overflowed.add((int) targets[i + 1], entry);
                 if (queue.messages == 0) {

@@ -2,6 +2,7 @@ package io.mainstay.head.amqp10.message;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.ValueReader;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /// An encoded message, split into its sections. The body is not decoded. Delivery annotations are meant for this hop, and are dropped.
 public final class MessageSections {
@@ -138,14 +140,14 @@ public final class MessageSections {
     }
 
     /// Returns the address of a message that is sent on a link without one.
-    public NodeAddress to() throws ClientException {
+    public NodeAddress to(Predicate<JmsDestination> isExistingQueue) throws ClientException {
         if (properties.getTo() == null) {
             throw new ClientException(
                     Kind.INVALID,
                     "A message on a link without a target address needs the property 'to'");
         }
+        JmsNodeType type = JmsNodeType.ofAnnotation(annotations.get(JmsNodeType.TO_ANNOTATION));
         return NodeAddress.parse(
-                properties.getTo(),
-                JmsNodeType.ofAnnotation(annotations.get(JmsNodeType.TO_ANNOTATION)));
+                NodeAddress.preferExisting(properties.getTo(), type, isExistingQueue), type);
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /// The address of a link's terminus, or of a message.
 public sealed interface NodeAddress {
@@ -87,6 +88,17 @@ public sealed interface NodeAddress {
         throw Amqp10Exception.invalidField(
                 "Invalid address '%s' (allowed: /queues/QUEUE, /exchanges/EXCHANGE, /exchanges/EXCHANGE/KEY, queue://QUEUE, topic://TOPIC, or a name without a leading slash)"
                         .formatted(text));
+    }
+
+    /// Escapes an address with a prefix if it is the name of a queue, which then takes precedence.
+    static String preferExisting(
+            String text, @Nullable JmsNodeType type, Predicate<JmsDestination> exists) {
+        if (JmsDestination.ofQualifiedName(text) == null) {
+            return text;
+        }
+        JmsDestination literal =
+                Objects.requireNonNullElse(type, JmsNodeType.QUEUE).destination(text);
+        return exists.test(literal) ? literal.qualifiedName() : text;
     }
 
     /// Like [#parse], but also accepts the forms that RabbitMQ 4 has deprecated.
