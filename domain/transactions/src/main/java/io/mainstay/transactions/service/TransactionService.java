@@ -2,7 +2,6 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceQuota;
-import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;

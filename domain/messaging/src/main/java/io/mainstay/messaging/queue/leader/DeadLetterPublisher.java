@@ -34,8 +34,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Publishes a queue's dead letters to its dead letter exchange. A message is settled in its queue
@@ -52,6 +55,8 @@ final class DeadLetterPublisher {
     /// The maximum number of rejected publishes that wait in memory, below the format level of
     /// handoffs. Further ones are dropped; their publishers already know of the rejection.
     private static final int MAX_REJECTED = 65_536;
+
+    private static final int READ_BYTES = 256 << 10;
 
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
@@ -222,9 +227,10 @@ final class DeadLetterPublisher {
                         rejected == null
                                 ? dispatcher.messageLoader().chunksOf(entry)
                                 : rejected.chunks();
+                Map<PendingDeadLetter, QueueEntry> following = followingOf(next);
                 dispatcher
                         .messageLoader()
-                        .executeRead(isRemote(next), () -> load(next, entry, chunks));
+                        .executeRead(isRemote(next), () -> load(next, entry, chunks, following));
                 return;
             }
             waiting.remove(next);
@@ -242,14 +248,56 @@ final class DeadLetterPublisher {
         }
     }
 
+    /// Returns the small local messages that are read together with the first.
+    private Map<PendingDeadLetter, QueueEntry> followingOf(PendingDeadLetter first) {
+        Map<PendingDeadLetter, QueueEntry> following = new LinkedHashMap<>();
+        long bytes = 0;
+        for (PendingDeadLetter item : waiting) {
+            if (item.rejected != null || following.size() >= MAX_PENDING - inFlight) {
+                break;
+            }
+            QueueEntry entry = entry(item.sequence);
+            bytes += entry.bytes();
+            if (entry.isChunked() || bytes > READ_BYTES || isRemote(item)) {
+                break;
+            }
+            following.put(item, entry);
+        }
+        following.remove(first);
+        return following;
+    }
+
+    /// Stops at a failure, which is handled when that message is the first. Reader thread only.
+    private void loadInto(
+            Map<PendingDeadLetter, ByteBuffer> loaded, Map<PendingDeadLetter, QueueEntry> entries) {
+        try {
+            for (var each : entries.entrySet()) {
+                loaded.put(
+                        each.getKey(),
+                        dispatcher
+                                .messageLoader()
+                                .load(queue.view.id(), each.getValue(), DeliveryOwner.NONE));
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot read ahead in {}", queue.displayName(), e);
+        }
+    }
+
     /// Reader thread only.
-    private void load(PendingDeadLetter next, QueueEntry entry, long[] chunks) {
+    private void load(
+            PendingDeadLetter next,
+            QueueEntry entry,
+            long[] chunks,
+            Map<PendingDeadLetter, QueueEntry> following) {
         try {
             ByteBuffer bytes =
                     next.rejected == null
                             ? dispatcher.messageLoader().load(queue.view.id(), entry, chunks)
                             : dispatcher.messageLoader().load(entry, chunks);
-            dispatcher.submit(() -> onLoaded(next, bytes), queue);
+            Map<PendingDeadLetter, ByteBuffer> loaded = new HashMap<>();
+            loaded.put(next, bytes);
+            loadInto(loaded, following);
+            dispatcher.submit(() -> onLoaded(loaded), queue);
         } catch (RemoteReadException e) {
             Runnable retry =
                     () -> {
@@ -282,10 +330,12 @@ final class DeadLetterPublisher {
         }
     }
 
-    private void onLoaded(PendingDeadLetter next, ByteBuffer bytes) {
+    private void onLoaded(Map<PendingDeadLetter, ByteBuffer> loaded) {
         stalled = false;
         loading = false;
-        if (!isStopped() && nextDue() == next) {
+        while (!isStopped()
+                && nextDue() instanceof PendingDeadLetter next
+                && loaded.remove(next) instanceof ByteBuffer bytes) {
             waiting.remove(next);
             publish(next, new StoredMessage(bytes));
         }
