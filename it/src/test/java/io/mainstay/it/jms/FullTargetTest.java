@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.NodeProcess;
 
 import jakarta.jms.ConnectionFactory;
@@ -220,6 +221,26 @@ class FullTargetTest extends JmsTestBase {
                         .isEqualTo(strategy.equals("at-most-once") ? 1 : 2);
             }
         }
+    }
+
+    @Test
+    void moveIncludesTheWaitingMessages() throws Exception {
+        Session session = session();
+        fill(session, "Consumer.a.VirtualTopic." + name, Map.of());
+        Topic topic = session.createTopic("VirtualTopic." + name);
+        session.createConsumer(topic);
+        send(session, topic, numbers(5));
+        MessageConsumer target = session.createConsumer(session.createQueue(name));
+        new InProcessCli(Map.of())
+                .run(
+                        "queue",
+                        "move",
+                        "Consumer.a.VirtualTopic." + name,
+                        name,
+                        "--server",
+                        node.httpUrl());
+        expect(target, "first");
+        expect(target, numbers(5));
     }
 
     /// Declares a queue for one message, and sends `first` to it.

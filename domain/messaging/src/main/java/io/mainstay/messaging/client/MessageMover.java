@@ -72,8 +72,9 @@ final class MessageMover {
     private void nextBatch() {
         batch.clear();
         batchBytes = 0;
+        // The last batch may have made space for parked messages.
+        sourceEmpty = false;
         if (remaining == 0
-                || sourceEmpty
                 || isCancelled.getAsBoolean()
                 || !stopReason.isEmpty()
                 || movedBytes >= MAX_CALL_BYTES) {

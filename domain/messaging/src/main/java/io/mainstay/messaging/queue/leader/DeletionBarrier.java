@@ -1,11 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.message.DeadLetterReason;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 
-/// Delays the deletion of a queue until the dead letters that its consumers have caused are stored.
+/// Delays the deletion of a queue until its pending dead letters are stored.
 /// A later leader cannot route them once the queue has left the topology. Apply thread only.
 final class DeletionBarrier {
     /// The deletion fails if a target is unavailable for this long.
@@ -26,10 +25,8 @@ final class DeletionBarrier {
         this.dispatcher = dispatcher;
     }
 
-    void add(long sequence, DeadLetterReason reason) {
-        if (reason == DeadLetterReason.REJECTED || reason == DeadLetterReason.DELIVERY_LIMIT) {
-            pending.putLast(sequence, ++lastNumber);
-        }
+    void add(long sequence) {
+        pending.putLast(sequence, ++lastNumber);
     }
 
     void remove(long sequence) {

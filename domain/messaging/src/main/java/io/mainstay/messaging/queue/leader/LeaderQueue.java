@@ -196,7 +196,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             remove(sequence);
             dispatcher.flushSettlements();
         } else {
-            deletionBarrier.add(sequence, reason);
+            deletionBarrier.add(sequence);
             deadLetters.add(sequence, reason, hasJmsFallback);
         }
     }

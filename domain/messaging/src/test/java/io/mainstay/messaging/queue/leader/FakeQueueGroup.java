@@ -26,6 +26,7 @@ import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.topology.TopologyFixture;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -76,6 +77,8 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     FakeQueueGroup(boolean autoDelete, FieldTable arguments) {
         topology.assertApplied(
                 new DeclareQueue(TopologyFixture.VHOST, "orders", true, autoDelete, "", arguments));
+        topology.assertApplied(
+                new DeclareQueue(TopologyFixture.VHOST, "dead", true, false, "", FieldTable.EMPTY));
         queue = topology.queue("orders");
         dispatcher = new QueueDispatcher(this, machine, this);
         machine.setListener(dispatcher.newStateListener());
@@ -156,7 +159,18 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     @Override
     public PayloadStore payloads() {
-        throw new UnsupportedOperationException();
+        return new PayloadStore() {
+            @Override
+            public ByteBuffer cached(long address, int bytes) {
+                return read(address, bytes);
+            }
+
+            /// Returns a message without a route or properties.
+            @Override
+            public ByteBuffer read(long address, int bytes) {
+                return ByteBuffer.allocate(bytes).putInt(2, Short.BYTES);
+            }
+        };
     }
 
     @Override
@@ -242,7 +256,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     @Override
     public long randomId() {
-        throw new UnsupportedOperationException();
+        return 1;
     }
 
     @Override

@@ -37,6 +37,9 @@ class PlantedQueueBugsTest {
 
     private static final int MAX_SEEDS = 20;
 
+    /// A commit fails because the new leader has not restored a delivery that it acks.
+    private static final String LOST_DELIVERY = "cannot commit";
+
     enum Bug {
         /// The payload of the oldest message is released.
         OLDEST_PAYLOAD_RELEASED(
@@ -71,7 +74,7 @@ class PlantedQueueBugsTest {
                                 return false;
                             }
                         },
-                "comes again unmarked|again and is not marked"),
+                "comes again unmarked|again and is not marked|" + LOST_DELIVERY),
         /// A snapshot references blocks that are not on disk.
         INDEX_NOT_SYNCED(
                 1,
@@ -223,7 +226,7 @@ class PlantedQueueBugsTest {
                                 return false;
                             }
                         },
-                "in hand|comes first after"),
+                "in hand|comes first after|" + LOST_DELIVERY),
         /// A message that a transaction requeues stays unacked.
         RETURNS_DROPPED(
                 1,

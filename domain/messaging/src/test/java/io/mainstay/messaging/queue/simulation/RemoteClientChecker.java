@@ -8,7 +8,9 @@ import io.mainstay.messaging.api.QueueView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Checks that failovers are transparent to the clients of a [SimRemoteNode]:
 ///
@@ -16,6 +18,7 @@ import java.util.Map;
 /// - Every redelivery is marked. An acked message may be redelivered if the leader fails before
 ///   logging the ack.
 /// - A single active consumer receives messages in order, marked or not.
+/// - At most one transaction acks a message, and it fails only if another consumer got that too.
 final class RemoteClientChecker {
 
     private final SimTopology topology;
@@ -23,6 +26,9 @@ final class RemoteClientChecker {
 
     /// The last sequence delivered for the first time, by single-active-consumer queue.
     private final Map<Long, Long> latest = new HashMap<>();
+
+    private final Map<MessageKey, Integer> deliveryCounts = new HashMap<>();
+    private final Set<MessageKey> committed = new HashSet<>();
 
     private record MessageKey(long queue, long sequence) {}
 
@@ -35,6 +41,7 @@ final class RemoteClientChecker {
 
     void onDelivered(SimRemoteSubscription to, QueueView queue, Delivery delivery) {
         long sequence = delivery.sequence();
+        countDelivery(queue, sequence);
         Ownership before =
                 ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(to, false));
         if (before == null) {
@@ -67,6 +74,19 @@ final class RemoteClientChecker {
                 sequence,
                 to,
                 owner);
+    }
+
+    void countDelivery(QueueView queue, long sequence) {
+        deliveryCounts.merge(new MessageKey(queue.id(), sequence), 1, Integer::sum);
+    }
+
+    void onCommitCompleted(QueueView queue, long sequence, boolean succeeded) {
+        MessageKey acked = new MessageKey(queue.id(), sequence);
+        if (succeeded) {
+            require(committed.add(acked), "two transactions have acked %s", acked);
+        } else {
+            require(deliveryCounts.get(acked) > 1, "the only consumer of %s cannot commit", acked);
+        }
     }
 
     void onAcked(SimRemoteSubscription by, QueueView queue, long sequence) {

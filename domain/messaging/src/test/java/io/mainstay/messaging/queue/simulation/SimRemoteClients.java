@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The clients of one data group on a [SimRemoteNode]. All their requests must succeed, whatever
-/// happens to the group's leaders.
+/// happens to the group's leaders, except for the commit of a redelivered message.
 final class SimRemoteClients {
 
     private static final long MS = 1_000_000;
@@ -159,6 +159,7 @@ final class SimRemoteClients {
                     if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
                         workload.messageChecker()
                                 .onRemoteDelivery(workload.newNumber(), queue, delivery);
+                        workload.remoteChecker().countDelivery(queue, delivery.sequence());
                         workload.runAfter(
                                 random.nextInt(100) * MS, () -> commit(session, queue, delivery));
                     } else {
@@ -178,9 +179,15 @@ final class SimRemoteClients {
                                 new Transaction.PendingSettlement(
                                         queue, null, delivery.sequence(), Settlement.ACK))),
                 succeeded -> {
-                    onPublishOutcome(
-                            message.id(),
-                            succeeded ? PublishOutcome.CONFIRMED : PublishOutcome.FAILED);
+                    workload.remoteChecker()
+                            .onCommitCompleted(queue, delivery.sequence(), succeeded);
+                    if (succeeded) {
+                        onPublishOutcome(message.id(), PublishOutcome.CONFIRMED);
+                    } else {
+                        unconfirmed.remove(message.id());
+                        workload.messageChecker()
+                                .onPublishOutcome(message.id(), PublishOutcome.REJECTED);
+                    }
                     session.close();
                 });
     }
