@@ -1,6 +1,5 @@
 package io.mainstay.messaging.queue.leader;
 
-
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 
