@@ -83,7 +83,8 @@ public enum PoolKind {
             HeapLimit.TOPIC_APPENDS.share(),
             "Pending remoting requests"),
     ROCKETMQ_POLLS("rocketmq-polls", Branch.BUFFERS, 8, "Waiting pulls, about 6 KiB each"),
-    ROCKETMQ_READS("rocketmq-reads", Branch.BUFFERS, 24, "Reads above 128 KiB that are being sent"),
+    ROCKETMQ_READS(
+            "rocketmq-reads", Branch.BUFFERS, 24, "Reads above 128 KiB until they are encoded"),
     ROCKETMQ_CLIENTS("rocketmq-clients", Branch.BUFFERS, 8, "Group members and subscriptions"),
     ZNODE_WRITES("znode-writes", Branch.BUFFERS, 32, "Large znode writes in flight"),
     ZNODE_WATCHES(

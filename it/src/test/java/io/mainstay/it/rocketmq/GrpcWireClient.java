@@ -39,6 +39,8 @@ final class GrpcWireClient implements AutoCloseable {
         this.channel =
                 NettyChannelBuilder.forAddress(new InetSocketAddress(uri.getHost(), uri.getPort()))
                         .usePlaintext()
+                        .maxInboundMessageSize(8 << 20)
+                        .flowControlWindow(256 << 10)
                         .build();
         this.clientId = clientId;
     }
@@ -52,8 +54,7 @@ final class GrpcWireClient implements AutoCloseable {
     /// returns the first response and leaves the stream open.
     JsonNode call(String name, String json) throws Exception {
         MethodDescriptor<Message, Message> method = method(name);
-        Message.Builder request = method.parseRequest(InputStream.nullInputStream()).toBuilder();
-        JsonFormat.parser().merge(json.replace('\'', '"'), request);
+
         boolean staysOpen = !method.getType().clientSendsOneMessage();
         ClientCall<Message, Message> call =
                 channel.newCall(
@@ -80,11 +81,26 @@ final class GrpcWireClient implements AutoCloseable {
                 },
                 headers());
         call.request(staysOpen ? 1 : Integer.MAX_VALUE);
-        call.sendMessage(request.build());
+        call.sendMessage(parse(method, json));
         if (!staysOpen) {
             call.halfClose();
         }
         return describe(end.get(2, TimeUnit.MINUTES), responses);
+    }
+
+    /// Starts a call whose response stops at the flow control window.
+    void callWithoutReading(String name, String json) throws IOException {
+        ClientCall<Message, Message> call = channel.newCall(method(name), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, headers());
+        call.sendMessage(parse(method(name), json));
+        call.halfClose();
+    }
+
+    private static Message parse(MethodDescriptor<Message, Message> method, String json)
+            throws IOException {
+        Message.Builder request = method.parseRequest(InputStream.nullInputStream()).toBuilder();
+        JsonFormat.parser().merge(json.replace('\'', '"'), request);
+        return request.build();
     }
 
     private static JsonNode describe(Status status, List<Message> responses) throws IOException {

@@ -13,18 +13,18 @@ public interface ReadThrottle extends Executor {
         var _ = read.get();
     }
 
-    /// Counts a large read against the client's own limit, so that one client neither fills the node's
-    /// pool nor the queue for it.
+    /// Reserves memory for a large response, until the client has read it. A further call replaces the size.
     ///
-    /// @param retry runs once there may be room, if the result is false
+    /// @param retry runs once the memory is reserved, if the result is false
     default boolean tryAcquireLarge(int bytes, Runnable retry) {
         return true;
     }
 
-    default void releaseLarge(int bytes) {}
+    /// Ends the reservation of a request that has nothing large to send after all.
+    default void releaseLarge() {}
 
-    /// Runs a task once, when the results so far have left this node or the client turns out to be slow.
-    default void afterSend(Runnable task) {
-        task.run();
+    /// Runs a task once the messages that were handed over have left the heap.
+    default void afterUse(Runnable task) {
+        execute(task);
     }
 }

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /// The broker as one user may use it. Topics have their RocketMQ names. A method that takes a [TopicView] expects one that this session has returned for the same operation. Immutable.
 public final class BrokerSession {
@@ -311,6 +312,12 @@ public final class BrokerSession {
     /// See [MessageReader#read].
     public CompletableFuture<PullResult> read(PullRequest request) {
         return broker.reader().read(request);
+    }
+
+    /// See [MessageReader#tryRead].
+    public CompletableFuture<Optional<PullResult>> tryRead(
+            PullRequest request, IntPredicate acceptsLarge, CompletableFuture<?> used) {
+        return broker.reader().tryRead(request, acceptsLarge, used);
     }
 
     public CompletableFuture<PartitionOffsets> range(TopicView topic, int queue) {

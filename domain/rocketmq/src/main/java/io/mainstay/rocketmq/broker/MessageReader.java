@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /// Reads the committed messages of queues, with filters and long polling. Checks no permissions. Thread-safe.
 public final class MessageReader {
@@ -54,7 +55,7 @@ public final class MessageReader {
     private final BrokerScheduler scheduler;
     private final Clock clock;
 
-    /// The reads that are decoded or being sent. One message can wake any number of polls, and each
+    /// The reads whose messages are on the heap. One message can wake any number of polls, and each
     /// makes several copies of it.
     private final MemoryPool largeReads;
 
@@ -82,6 +83,44 @@ public final class MessageReader {
     /// Reads from a replica that may lag. Cancelling the result ends the wait.
     public CompletableFuture<PullResult> read(PullRequest request) {
         return poll(request, scheduler::execute, CompletableFuture::completedFuture);
+    }
+
+    /// Like [#read], but returns nothing instead of loading a large result that the caller declines.
+    ///
+    /// @param acceptsLarge receives the bytes, on any thread
+    /// @param used completes when the caller has dropped the messages, which count until then
+    CompletableFuture<Optional<PullResult>> tryRead(
+            PullRequest request, IntPredicate acceptsLarge, CompletableFuture<?> used) {
+        CompletableFuture<Optional<PullResult>> result = new CompletableFuture<>();
+        ReadThrottle throttle =
+                new ReadThrottle() {
+                    @Override
+                    public void execute(Runnable task) {
+                        scheduler.execute(task);
+                    }
+
+                    @Override
+                    public boolean tryAcquireLarge(int bytes, Runnable retry) {
+                        if (acceptsLarge.test(bytes)) {
+                            return true;
+                        }
+                        result.complete(Optional.empty());
+                        return false;
+                    }
+
+                    @Override
+                    public void afterUse(Runnable task) {
+                        var _ = used.whenComplete((_, _) -> task.run());
+                    }
+                };
+        CompletableFuture<PullResult> read =
+                poll(request, throttle, CompletableFuture::completedFuture);
+        var _ =
+                read.thenApply(Optional::of)
+                        .thenApply(result::complete)
+                        .exceptionally(result::completeExceptionally);
+        var _ = result.whenComplete((_, _) -> read.cancel(false));
+        return result;
     }
 
     /// Like [#read], but a request that does not wait finds every message that was acknowledged before it.
@@ -256,29 +295,22 @@ public final class MessageReader {
         private CompletableFuture<Void> decodeWithinBudget(ReadOutcome outcome) {
             int bytes = outcome instanceof ReadOutcome.Found found ? found.records().bytes() : 0;
             boolean isLarge = bytes >= LARGE_READ_BYTES;
-            if (isLarge && !throttle.tryAcquireLarge(bytes, this::start)) {
+            if (!isLarge) {
+                throttle.releaseLarge();
+            } else if (!throttle.tryAcquireLarge(bytes, this::start)) {
                 return CompletableFuture.allOf();
             }
             if (isLarge && !largeReads.addUnlessFull(bytes)) {
                 // The records are dropped, and read again. A tick covers a release that came first.
-                largeReads.whenRoom(() -> scheduler.execute(() -> restartLarge(bytes)), bytes);
+                largeReads.whenRoom(() -> scheduler.execute(this::start), bytes);
                 return CompletableFuture.allOf();
             }
             CompletableFuture<Void> decoded =
                     completedFuture(outcome).thenComposeAsync(this::onOutcome, throttle);
             return isLarge
-                    ? decoded.whenComplete((_, _) -> throttle.afterSend(() -> releaseLarge(bytes)))
+                    ? decoded.whenComplete(
+                            (_, _) -> throttle.afterUse(() -> largeReads.release(bytes)))
                     : decoded;
-        }
-
-        private void restartLarge(int bytes) {
-            throttle.releaseLarge(bytes);
-            start();
-        }
-
-        private void releaseLarge(int bytes) {
-            largeReads.release(bytes);
-            throttle.releaseLarge(bytes);
         }
 
         private BrokerException unreadable(String why) {
@@ -346,6 +378,7 @@ public final class MessageReader {
                         .thenAccept(done::complete);
             }
             if (offset >= range.stableEnd() && mayWait(clock.nanoTime(), 0)) {
+                throttle.releaseLarge();
                 await(this);
             } else {
                 finish(

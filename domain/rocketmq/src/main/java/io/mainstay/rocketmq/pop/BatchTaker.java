@@ -75,34 +75,46 @@ final class BatchTaker {
         // A FIFO message is retried alone, or it would use up the retries of those behind it.
         boolean isAlone = isOrdered() && !visible.isEmpty() && visible.firstEntry().getValue() > 0;
         int batch = isAlone ? 1 : Math.min(waiter.request().maxMessages(), PopMachine.MAX_BATCH);
-        return read(batch)
-                .thenComposeAsync(
-                        read -> propose(waiter, read, select(read, batch)), subscription.executor);
+        ReceiveRequest.Response response = waiter.request().response();
+        CompletableFuture<Boolean> used = new CompletableFuture<>();
+        // While this consumer waits for memory, the queue serves the others.
+        CompletableFuture<Outcome> outcome =
+                group.tryRead(request(batch), response.permit()::tryAcquire, used)
+                        .thenComposeAsync(
+                                read ->
+                                        read.isEmpty()
+                                                ? completedFuture(Outcome.MORE)
+                                                : propose(
+                                                        waiter,
+                                                        read.get(),
+                                                        select(read.get(), batch)),
+                                subscription.executor);
+        var _ = outcome.whenCompleteAsync((_, _) -> used.complete(true), response.encoder());
+        return outcome;
     }
 
-    private CompletableFuture<PullResult> read(int batch) {
+    private PullRequest request(int batch) {
         if (!visible.isEmpty()) {
-            return read(
+            return request(
                     visible.firstKey(),
                     visible.lastKey() - visible.firstKey() + 1,
                     MessageFilter.ALL);
         }
         boolean mayPark = isRetryQueue || !subscription.subscriptions.otherFilters().isEmpty();
         return mayPark
-                ? read(cursor.next(), cursor.room(), MessageFilter.ALL)
-                : read(cursor.next(), Math.min(batch, cursor.room()), subscription.filter);
+                ? request(cursor.next(), cursor.room(), MessageFilter.ALL)
+                : request(cursor.next(), Math.min(batch, cursor.room()), subscription.filter);
     }
 
-    private CompletableFuture<PullResult> read(long offset, long count, MessageFilter filter) {
-        return group.read(
-                new PullRequest(
-                        queue.topic(),
-                        queue.index(),
-                        offset,
-                        (int) Math.min(count, MAX_SCANNED),
-                        MAX_BYTES,
-                        filter,
-                        0));
+    private PullRequest request(long offset, long count, MessageFilter filter) {
+        return new PullRequest(
+                queue.topic(),
+                queue.index(),
+                offset,
+                (int) Math.min(count, MAX_SCANNED),
+                MAX_BYTES,
+                filter,
+                0);
     }
 
     /// Chooses the messages to deliver and to park, and returns the first undecided offset.

@@ -15,7 +15,9 @@ import io.mainstay.topics.api.TopicView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 
 /// A group as one user may use it.
 record BrokerPopGroup(BrokerSession session, String name) implements PopGroup {
@@ -46,6 +48,12 @@ record BrokerPopGroup(BrokerSession session, String name) implements PopGroup {
     @Override
     public CompletableFuture<PullResult> read(PullRequest request) {
         return session.read(request);
+    }
+
+    @Override
+    public CompletableFuture<Optional<PullResult>> tryRead(
+            PullRequest request, IntPredicate acceptsLarge, CompletableFuture<?> used) {
+        return session.tryRead(request, acceptsLarge, used);
     }
 
     /// As in RocketMQ, a new group skips the backlog only after retention has deleted some of it.

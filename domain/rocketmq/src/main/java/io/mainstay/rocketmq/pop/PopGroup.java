@@ -10,7 +10,9 @@ import io.mainstay.topics.api.TopicView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 
 /// The broker's operations for one admitted consumer group. Thread-safe and non-blocking.
 interface PopGroup {
@@ -28,6 +30,12 @@ interface PopGroup {
 
     /// Cancelling the result ends the wait.
     CompletableFuture<PullResult> read(PullRequest request);
+
+    /// Like [#read], but returns nothing if the caller declines the size of a large result.
+    ///
+    /// @param used completes when the caller has dropped the messages
+    CompletableFuture<Optional<PullResult>> tryRead(
+            PullRequest request, IntPredicate acceptsLarge, CompletableFuture<?> used);
 
     /// Returns the offset at which a group without a committed one starts.
     CompletableFuture<Long> initialOffset(TopicView topic, int queue);

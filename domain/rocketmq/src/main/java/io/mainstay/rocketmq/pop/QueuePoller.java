@@ -48,7 +48,7 @@ final class QueuePoller {
     private long epoch;
 
     private boolean isSettledSinceCheck;
-    private @Nullable CompletableFuture<PullResult> watch;
+    private @Nullable CompletableFuture<Optional<PullResult>> watch;
     private @Nullable Throwable failure;
 
     QueuePoller(SubscriptionPoller subscription, GroupQueue queue) {
@@ -61,6 +61,10 @@ final class QueuePoller {
 
     boolean isWorking() {
         return state == State.CHECKING || state == State.TAKING;
+    }
+
+    boolean isTaking() {
+        return state == State.TAKING;
     }
 
     Optional<Throwable> failure() {
@@ -152,7 +156,7 @@ final class QueuePoller {
         watch =
                 subscription
                         .group()
-                        .read(
+                        .tryRead(
                                 new PullRequest(
                                         queue.topic(),
                                         queue.index(),
@@ -160,8 +164,10 @@ final class QueuePoller {
                                         1,
                                         1,
                                         MessageFilter.ALL,
-                                        waitMs));
-        return watch.thenApply(read -> read.nextOffset() != cursor.next());
+                                        waitMs),
+                                _ -> false,
+                                CompletableFuture.allOf());
+        return watch.thenApply(read -> read.isEmpty() || read.get().nextOffset() != cursor.next());
     }
 
     /// Completes the waiter if it gets messages. The queue must be ready.

@@ -1,5 +1,6 @@
 package io.mainstay.rocketmq.pop;
 
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.rocketmq.api.MessageFilter;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.topics.api.CommittedOffset;
@@ -29,7 +30,11 @@ final class SubscriptionPoller {
     record Waiter(
             ReceiveRequest request,
             long deadlineMs,
-            CompletableFuture<List<PoppedMessage>> result) {}
+            CompletableFuture<List<PoppedMessage>> result) {
+        ResponseScheduler.Permit permit() {
+            return request.response().permit();
+        }
+    }
 
     final PopConsumers consumers;
     final Executor executor;
@@ -98,6 +103,10 @@ final class SubscriptionPoller {
         boolean isWorking = !isCurrent || queues.values().stream().anyMatch(QueuePoller::isWorking);
         expire(waiting, isWorking ? GRACE_MS : 0);
         expire(served, GRACE_MS);
+        if (queues.values().stream().noneMatch(QueuePoller::isTaking)) {
+            // Other consumers have taken the messages for which these got memory.
+            waiting.forEach(waiter -> waiter.permit().release());
+        }
         poll();
         return true;
     }
@@ -197,6 +206,7 @@ final class SubscriptionPoller {
                 var _ =
                         ready.removeFirst()
                                 .serve(waiter)
+                                .thenCompose(_ -> waiter.permit().granted())
                                 .whenCompleteAsync((_, _) -> onServed(waiter), executor);
             }
         }

@@ -5,6 +5,8 @@ import static io.mainstay.rocketmq.pop.SimulatedGroup.ORDERS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -169,6 +171,8 @@ class PopSimulationTest {
         private final class Node implements ConditionalOffsets {
             private final SimHost host;
             private final Executor loop;
+            private final ResponseScheduler responses =
+                    new ResponseScheduler(MemoryPool.withLimit(1));
             private final PopConsumers consumers;
 
             Node(SimHost host) {
@@ -258,8 +262,11 @@ class PopSimulationTest {
                                 host.random().nextInt(1, 10),
                                 INVISIBLE_MS,
                                 1_000,
-                                push);
+                                push,
+                                new ReceiveRequest.Response(
+                                        responses.newClient(1, host::nanos).newPermit(), loop));
                 var result = session(group).receive(request, loop);
+                var _ = result.whenComplete((_, _) -> request.response().permit().close());
                 if (isFaulty(10)) {
                     host.schedule(host.random().nextLong(50 * MS), () -> result.cancel(false));
                 }

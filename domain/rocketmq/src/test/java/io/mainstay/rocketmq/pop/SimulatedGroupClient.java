@@ -15,8 +15,10 @@ import io.mainstay.rocketmq.api.StoredMessage;
 import io.mainstay.topics.api.TopicView;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// One node's calls to a simulated group. They are delayed, and fail before or after their effect.
@@ -90,6 +92,20 @@ record SimulatedGroupClient(SimHost host, SimulatedGroup group, BooleanSupplier 
     @Override
     public CompletableFuture<PullResult> read(PullRequest request) {
         return call(() -> group.read(request));
+    }
+
+    /// Every third message is large.
+    @Override
+    public CompletableFuture<Optional<PullResult>> tryRead(
+            PullRequest request, IntPredicate acceptsLarge, CompletableFuture<?> used) {
+        return read(request)
+                .thenApply(
+                        found ->
+                                found.messages().isEmpty()
+                                                || request.offset() % 3 != 0
+                                                || acceptsLarge.test(1 << 20)
+                                        ? Optional.of(found)
+                                        : Optional.empty());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.base;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// | half of the limit | has not shrunk for [#STALL_SECONDS] |
 /// | the limit | grows beyond [#SMALL_BYTES] |
 /// | one and a half times the limit | grows |
+///
+/// It is also closed if it stalls while others wait for it in a [ResponseScheduler].
 public final class UnreadOutputAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadOutputAccount.class);
     static final AtomicLong CLOSED_CONNECTIONS = new AtomicLong();
@@ -27,6 +30,16 @@ public final class UnreadOutputAccount {
         /// Returns 0 once the connection is closed.
         long unreadBytes();
 
+        /// Returns a running total that shows progress within one large message.
+        default long sentBytes() {
+            return 0;
+        }
+
+        /// See [ResponseScheduler.Client#blocksOthers].
+        default boolean blocksOthers() {
+            return false;
+        }
+
         void runInASecond(Runnable task);
 
         /// Closes the connection and drops its output.
@@ -38,6 +51,7 @@ public final class UnreadOutputAccount {
     private final MemoryPool budget;
     private final Output output;
     private long countedBytes;
+    private long sentAtLastProgress;
     private int stalledSeconds;
     private boolean isTimerSet;
 
@@ -83,24 +97,36 @@ public final class UnreadOutputAccount {
     private void onTimer() {
         isTimerSet = false;
         onDrained();
-        if (countedBytes > 0 && ++stalledSeconds >= STALL_SECONDS) {
+        if (output.sentBytes() - sentAtLastProgress >= SMALL_BYTES) {
+            sentAtLastProgress = output.sentBytes();
+            stalledSeconds = 0;
+        }
+        if (countedBytes > 0) {
+            stalledSeconds++;
+        }
+        if (stalledSeconds >= ResponseScheduler.STALL_SECONDS && output.blocksOthers()) {
+            abort("wait for that memory");
+        } else if (stalledSeconds >= STALL_SECONDS) {
             abortIfOthersHold(budget.limitBytes() / 2);
         }
         setTimer();
     }
 
     private void abortIfOthersHold(long limit) {
-        if (budget.usedBytes() - countedBytes <= limit) {
-            return;
+        if (budget.usedBytes() - countedBytes > limit) {
+            abort("more than " + limit);
         }
+    }
+
+    private void abort(String stateOfOthers) {
         long count = CLOSED_CONNECTIONS.incrementAndGet();
         if (Long.bitCount(count) == 1) {
             LOG.warn(
-                    "Closed connection from {} ({} so far): it has {} bytes of unread output, and other clients more than {}",
+                    "Closed connection from {} ({} so far): it has {} bytes of unread output, and other clients {}",
                     output.client(),
                     count,
                     countedBytes,
-                    limit);
+                    stateOfOthers);
         }
         output.abort();
         onDrained();

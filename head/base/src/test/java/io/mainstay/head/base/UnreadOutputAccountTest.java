@@ -3,6 +3,7 @@ package io.mainstay.head.base;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,8 @@ class UnreadOutputAccountTest {
     private final class Client implements UnreadOutputAccount.Output {
         private long bytes;
         private boolean isClosed;
+        private long sentBytes;
+        private boolean blocksOthers;
 
         Client(long bytes) {
             this.bytes = bytes;
@@ -27,6 +30,16 @@ class UnreadOutputAccountTest {
         @Override
         public long unreadBytes() {
             return isClosed ? 0 : bytes;
+        }
+
+        @Override
+        public long sentBytes() {
+            return sentBytes;
+        }
+
+        @Override
+        public boolean blocksOthers() {
+            return blocksOthers;
         }
 
         @Override
@@ -65,6 +78,20 @@ class UnreadOutputAccountTest {
         passSeconds(1);
         assertThat(budget.usedBytes()).isZero();
         assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aClientThatBlocksOthersIsClosedOnceItStopsReading() {
+        Client client = new Client(LIMIT);
+        client.blocksOthers = true;
+        for (int second = 0; second < UnreadOutputAccount.STALL_SECONDS; second++) {
+            client.sentBytes += UnreadOutputAccount.SMALL_BYTES;
+            passSeconds(1);
+        }
+        assertThat(client.isClosed).isFalse();
+
+        passSeconds(ResponseScheduler.STALL_SECONDS);
+        assertThat(client.isClosed).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.mainstay.head.rpc;
 import io.mainstay.common.memory.JvmMemory;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 
@@ -16,7 +17,8 @@ record GrpcBudget(
         ConnectionLimiter anonymousConnections,
         MemoryPool anonymous,
         MemoryPool loggedIn,
-        MemoryPool output) {
+        MemoryPool output,
+        ResponseScheduler responses) {
 
     /// The heap of a connection with one call.
     static final int CONNECTION_BYTES = 10 << 10;
@@ -29,6 +31,21 @@ record GrpcBudget(
     static final ConnectionLimiter CONNECTIONS = new ConnectionLimiter("gRPC", maxConnections());
     static final ConnectionLimiter ANONYMOUS_CONNECTIONS =
             new ConnectionLimiter("unauthenticated gRPC", maxConnections() / 2);
+
+    GrpcBudget(
+            ConnectionLimiter connections,
+            ConnectionLimiter anonymousConnections,
+            MemoryPool anonymous,
+            MemoryPool loggedIn,
+            MemoryPool output) {
+        this(
+                connections,
+                anonymousConnections,
+                anonymous,
+                loggedIn,
+                output,
+                new ResponseScheduler(output));
+    }
 
     static GrpcBudget of(ProtocolTraffic traffic) {
         return new GrpcBudget(

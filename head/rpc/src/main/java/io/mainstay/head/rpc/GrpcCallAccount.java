@@ -2,6 +2,7 @@ package io.mainstay.head.rpc;
 
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.traffic.ClientTraffic;
 
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,6 +47,10 @@ public final class GrpcCallAccount extends ServerStreamTracer {
     /// Returns the counters of the call's connection.
     public ClientTraffic traffic() {
         return connection.traffic();
+    }
+
+    ResponseScheduler.Client responses() {
+        return connection.responses();
     }
 
     public boolean isConnected() {

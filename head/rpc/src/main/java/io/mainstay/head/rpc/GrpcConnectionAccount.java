@@ -1,6 +1,7 @@
 package io.mainstay.head.rpc;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,9 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     private static final int ALLOWANCE_BYTES = 7 << 10;
 
+    /// More than one large response, because a single stream may stall.
+    private static final int MAX_RESPONSE_BYTES = 8 << 20;
+
     private final GrpcBudget budget;
     private final ChannelHandlerContext socket;
     private final ClientTraffic traffic;
+    private final ResponseScheduler.Client responses;
     private final AtomicInteger loggedInCalls = new AtomicInteger();
 
     // Guarded by this.
@@ -31,6 +36,13 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
         traffic.countMemory(this::chargedBytes);
         this.socket = socket;
         this.pool = budget.anonymous();
+        responses =
+                budget.responses()
+                        .newClient(MAX_RESPONSE_BYTES, socket.executor().ticker()::nanoTime);
+    }
+
+    ResponseScheduler.Client responses() {
+        return responses;
     }
 
     ClientTraffic traffic() {

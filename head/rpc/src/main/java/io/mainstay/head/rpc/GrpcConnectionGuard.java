@@ -4,13 +4,14 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.mainstay.head.base.PendingTlsHandshake;
-import io.mainstay.head.base.UnreadOutputAccount;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.tcp.AcceptThrottle;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
@@ -32,7 +33,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
     private final ChannelHandler negotiation;
     private final Http2FrameScanner scanner = new Http2FrameScanner();
     private @Nullable GrpcConnectionAccount account;
-    private @Nullable UnreadOutputAccount output;
+    private @Nullable GrpcOutputMeter output;
     private @Nullable PendingTlsHandshake handshake;
     private boolean hasIncompleteInput;
     private boolean isDecoderCharged;
@@ -128,16 +129,23 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
                             allocator, buffered, received);
                 });
         context.pipeline().addAfter(context.name(), null, negotiation);
-        GrpcOutputMeter meter = new GrpcOutputMeter(budget.output(), context);
-        output = meter.account();
-        context.pipeline().addLast(meter);
+        output = new GrpcOutputMeter(budget.output(), opened.responses(), context);
+        context.pipeline().addLast(output);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (output != null && message instanceof ByteBuf bytes) {
+            output.onSocketWrite(bytes.readableBytes());
+        }
+        context.write(message, promise);
     }
 
     @Override
     public void flush(ChannelHandlerContext context) {
         context.flush();
         if (output != null) {
-            output.onFlushed();
+            output.account().onFlushed();
         }
     }
 

@@ -1,7 +1,9 @@
 package io.mainstay.head.rpc;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.UnreadOutputAccount;
+import io.mainstay.head.tcp.OutputBacklog;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -18,10 +20,14 @@ final class GrpcOutputMeter extends ChannelOutboundHandlerAdapter
 
     private final ChannelHandlerContext socket;
     private final UnreadOutputAccount account;
+    private final ResponseScheduler.Client responses;
     private long messageBytes;
+    private long socketBytes;
 
     /// @param socket the first context of the pipeline
-    GrpcOutputMeter(MemoryPool budget, ChannelHandlerContext socket) {
+    GrpcOutputMeter(
+            MemoryPool budget, ResponseScheduler.Client responses, ChannelHandlerContext socket) {
+        this.responses = responses;
         this.socket = socket;
         this.account = new UnreadOutputAccount(budget, this);
     }
@@ -49,6 +55,20 @@ final class GrpcOutputMeter extends ChannelOutboundHandlerAdapter
     public long unreadBytes() {
         ChannelOutboundBuffer buffer = socket.channel().unsafe().outboundBuffer();
         return buffer == null ? 0 : Math.max(messageBytes, buffer.totalPendingWriteBytes());
+    }
+
+    void onSocketWrite(int bytes) {
+        socketBytes += bytes;
+    }
+
+    @Override
+    public long sentBytes() {
+        return socketBytes - OutputBacklog.bytesOf(socket.channel());
+    }
+
+    @Override
+    public boolean blocksOthers() {
+        return responses.blocksOthers();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.traffic.ClientTraffic;
@@ -37,6 +38,7 @@ public final class UnaryCall {
     private final ServerCall<byte[], byte[]> call;
     private final Metadata headers;
     private final GrpcCallAccount account = GrpcCallAccount.current();
+    private final ResponseScheduler.Permit responsePermit = account.responses().newPermit();
     private Runnable releaseHold = () -> {};
     private Runnable onCancel = () -> {};
     private boolean hasSentHeaders;
@@ -45,6 +47,7 @@ public final class UnaryCall {
     private UnaryCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.headers = headers;
         account.keepInput();
+        account.responses().onRequest();
         this.call = call;
     }
 
@@ -152,6 +155,11 @@ public final class UnaryCall {
         return headers;
     }
 
+    /// Returns the permit to acquire before a large response is loaded. It closes with the stream.
+    public ResponseScheduler.Permit responsePermit() {
+        return responsePermit;
+    }
+
     /// Whether the call was ended or cancelled.
     public boolean isEnded() {
         return isEnded;
@@ -255,10 +263,12 @@ public final class UnaryCall {
             isEnded = true;
             timeout.cancel(false);
             onCancel.run();
+            responsePermit.close();
         }
 
         @Override
         public void onComplete() {
+            responsePermit.close();
             timeout.cancel(false);
         }
     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.tcp;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// - Above that limit, further clients wait. Far above it, a client is closed if it adds input out of turn.
 /// - While they hold half of it, the larger ones are closed once they have stalled
 ///   for [#STALL_SECONDS]. A client that makes progress is never closed.
+/// - A stalled client is closed sooner if others wait for its turn, or for the memory of its responses.
 ///
 /// The guard sees no messages. It compares two numbers after each read from the socket, and runs a
 /// timer only while the connection is counted.
@@ -42,7 +44,7 @@ final class BufferGuard extends ReadGate {
     static final int PAUSE_SECONDS = 20;
 
     /// The time for which a client may stall in its turn while others wait for it.
-    static final int TURN_SECONDS = 3;
+    static final int TURN_SECONDS = ResponseScheduler.STALL_SECONDS;
 
     private final String protocol;
     private final TcpConnection connection;
@@ -152,8 +154,9 @@ final class BufferGuard extends ReadGate {
         count(bytes > UNCOUNTED_BYTES ? bytes + input : 0);
 
         long minChange = bytes > ALLOWANCE_BYTES ? ALLOWANCE_BYTES : 1;
-        if (bytes <= UNCOUNTED_BYTES || Math.abs(bytes - bytesAtLastProgress) >= minChange) {
-            bytesAtLastProgress = bytes;
+        long remaining = unread == 0 ? bytes : bytes - OutputBacklog.sentBytesOf(channel);
+        if (bytes <= UNCOUNTED_BYTES || Math.abs(remaining - bytesAtLastProgress) >= minChange) {
+            bytesAtLastProgress = remaining;
             stalledSeconds = 0;
         }
         if (bytes > UNCOUNTED_BYTES && timer == null) {
@@ -222,7 +225,9 @@ final class BufferGuard extends ReadGate {
             }
             return;
         }
-        boolean blocksOthers = throttle != null && throttle.blocksOthers();
+        boolean blocksOthers =
+                (throttle != null && throttle.blocksOthers())
+                        || (!channel.isWritable() && connection.blocksResponses());
         boolean isExcessive =
                 countedBytes > 0
                         && pool.usedBytes() > pool.limitBytes() / 2

@@ -4,6 +4,7 @@ import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.common.memory.TurnQueue;
 
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,7 @@ final class ConnectionMemory {
     private final MemoryPool login;
     private final MemoryPool allHeld;
     private final MemoryPool held;
+    private final ResponseScheduler responses;
 
     private final TurnQueue turns = new TurnQueue();
     private final AtomicLong ownBytes = new AtomicLong();
@@ -36,6 +38,7 @@ final class ConnectionMemory {
         login = memory.pool(PoolKind.LOGIN_INPUT).partOf(protocol);
         allHeld = memory.pool(PoolKind.SOCKET_BUFFERS);
         held = allHeld.partOf(protocol);
+        responses = new ResponseScheduler(held);
     }
 
     /// Counts input of a connection that has not logged in, unless all such input would exceed its
@@ -69,6 +72,10 @@ final class ConnectionMemory {
     /// Returns this protocol's part of the pool for incomplete input and unread output.
     MemoryPool held() {
         return held;
+    }
+
+    ResponseScheduler responses() {
+        return responses;
     }
 
     /// Whether the pool is so far above its limit that no connection may add input out of turn.

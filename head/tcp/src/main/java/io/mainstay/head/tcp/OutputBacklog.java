@@ -1,6 +1,7 @@
 package io.mainstay.head.tcp;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
 
 /// Measures the output that a client has not read.
 public final class OutputBacklog {
@@ -12,5 +13,12 @@ public final class OutputBacklog {
     public static long bytesOf(Channel channel) {
         long bytes = channel.bytesBeforeWritable();
         return bytes == Long.MAX_VALUE ? 0 : bytes;
+    }
+
+    /// Returns the sent part of the oldest buffer, which stays in the backlog until all of it is sent.
+    static long sentBytesOf(Channel channel) {
+        return channel.unsafe().outboundBuffer() instanceof ChannelOutboundBuffer buffer
+                ? buffer.currentProgress()
+                : 0;
     }
 }

@@ -46,6 +46,11 @@ public interface TcpConnection {
         return 0;
     }
 
+    /// Whether other clients wait for [memory][TcpServer#responses] that this one's responses hold.
+    default boolean blocksResponses() {
+        return false;
+    }
+
     /// Returns the pool that must have room before more input is read, if there is one. Called after
     /// each read from the socket. The pool must empty without further input.
     default @Nullable MemoryPool poolToAwait() {

@@ -1,6 +1,6 @@
 package io.mainstay.head.tcp;
 
-import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.BindAddress;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
@@ -311,9 +311,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         return first == null ? handlerContext : first;
     }
 
-    /// Returns this protocol's part of the pool for incomplete requests and unread responses.
-    public MemoryPool socketBuffers() {
-        return memory.held();
+    /// Returns the scheduler of large responses; see [TcpConnection#blocksResponses].
+    public ResponseScheduler responses() {
+        return memory.responses();
     }
 
     /// Returns the counters of a connection, to which the protocol reports requests and errors.

@@ -32,6 +32,7 @@ class ConnectionGuardsTest {
         boolean authenticated;
         long incomplete;
         long flowControlled;
+        boolean blocksResponses;
 
         Client(boolean authenticated) {
             this(authenticated, memory);
@@ -69,6 +70,11 @@ class ConnectionGuardsTest {
         @Override
         public long flowControlledBytes() {
             return flowControlled;
+        }
+
+        @Override
+        public boolean blocksResponses() {
+            return blocksResponses;
         }
 
         @Override
@@ -212,6 +218,23 @@ class ConnectionGuardsTest {
         assertThat(lucky.isRead()).isTrue();
         pass(1, lucky);
         assertThat(memory.held().usedBytes()).isZero();
+    }
+
+    @Test
+    void aClientThatBlocksResponsesIsClosedOnceItStopsReading() {
+        Client client = new Client(true);
+        client.blocksResponses = true;
+        client.channel.write(Unpooled.wrappedBuffer(new byte[MIB]));
+        var output = client.channel.unsafe().outboundBuffer();
+        output.addFlush();
+        for (int second = 0; second < BufferGuard.STALL_SECONDS; second++) {
+            output.progress(BufferGuard.ALLOWANCE_BYTES);
+            pass(1, client);
+        }
+        assertThat(client.channel.isOpen()).isTrue();
+
+        pass(BufferGuard.TURN_SECONDS, client);
+        assertThat(client.channel.isOpen()).isFalse();
     }
 
     @Test

@@ -93,7 +93,11 @@ final class PullHandler {
                         request.integer("maxMsgBytes", Integer.MAX_VALUE),
                         filter,
                         (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis"));
-        return consumer.pull(pull, state.isOrderly, connection.reads(), connection::cancelOnClose)
+        return consumer.pull(
+                        pull,
+                        state.isOrderly,
+                        connection.reads().throttleUntil(call.responded()),
+                        connection::cancelOnClose)
                 .exceptionallyCompose(
                         failure ->
                                 failure.getCause() instanceof CancellationException

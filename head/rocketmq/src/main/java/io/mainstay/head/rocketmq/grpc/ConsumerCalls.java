@@ -40,7 +40,11 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, Clock cl
     CompletableFuture<ProtoWriter> receive(UnaryCall call, Caller caller, ProtoReader request) {
         String group = ResourceName.read(request.message(1)).full();
         ResourceName topic = ResourceName.read(request.message(2).message(1));
-        ReceiveRequest receive = decodeReceive(caller, request);
+        ReceiveRequest receive =
+                decodeReceive(
+                        caller,
+                        request,
+                        new ReceiveRequest.Response(call.responsePermit(), call::execute));
         return consumers
                 .open(caller.session(), group, topic.full())
                 .thenComposeAsync(
@@ -107,7 +111,8 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, Clock cl
     }
 
     /// `{3 filter, 4 batch size, 5 invisible duration, 6 auto renew, 7 wait, 8 attempt id}`
-    private ReceiveRequest decodeReceive(Caller caller, ProtoReader request) {
+    private ReceiveRequest decodeReceive(
+            Caller caller, ProtoReader request, ReceiveRequest.Response response) {
         MessageFilter filter = ClientSettings.filter(request.message(3));
         int batch = request.integer(4);
         String attemptId = request.string(8);
@@ -137,7 +142,8 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, Clock cl
                     batch,
                     checkInvisibility(request.millis(5), MIN_INVISIBLE_MS),
                     waitMs,
-                    null);
+                    null,
+                    response);
         }
         Caller.Id client = caller.id();
         GrpcCallAccount account = caller.account();
@@ -148,7 +154,8 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, Clock cl
                 0,
                 waitMs,
                 new ReceiveRequest.Push(
-                        attemptId, () -> account.isConnected() && streams.contains(client)));
+                        attemptId, () -> account.isConnected() && streams.contains(client)),
+                response);
     }
 
     private static long checkInvisibility(long ms, long minMs) {

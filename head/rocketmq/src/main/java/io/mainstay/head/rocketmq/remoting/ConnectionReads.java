@@ -1,44 +1,38 @@
 package io.mainstay.head.rocketmq.remoting;
 
-import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.rocketmq.api.ReadThrottle;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// Limits the requests of one connection that load messages: a few at a time, and none while the client is not reading. Thread-safe; the state is confined to the event loop unless it names a lock.
-public final class ConnectionReads implements ReadThrottle {
+/// Limits the requests of one connection that load messages: a few at a time, and none while the client is not reading. Thread-safe; the state is confined to the event loop.
+public final class ConnectionReads implements Executor {
     private static final int MAX_IN_FLIGHT = 16;
 
     /// A further large read starts only below this.
     private static final int MAX_LARGE_BYTES = 2 << 20;
 
-    private static final long SLOW_CLIENT_MS = 1_000;
-
     private final Channel channel;
-    private final MemoryPool socketBuffers;
+    private final ResponseScheduler.Client responses;
     private final Deque<Supplier<CompletableFuture<?>>> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    // Guarded by this object.
-    private final List<Runnable> waitingLarge = new ArrayList<>();
-    private long largeBytes;
+    /// The permits of the responses that wait for the socket.
+    private final Deque<ResponseScheduler.Permit> unsent = new ArrayDeque<>();
 
-    /// @param socketBuffers counts the responses that any client of this protocol has not read
-    ConnectionReads(Channel channel, MemoryPool socketBuffers) {
+    ConnectionReads(Channel channel, ResponseScheduler scheduler) {
         this.channel = channel;
-        this.socketBuffers = socketBuffers;
+        responses = scheduler.newClient(MAX_LARGE_BYTES, channel.eventLoop().ticker()::nanoTime);
+    }
+
+    ResponseScheduler.Client responses() {
+        return responses;
     }
 
     @Override
@@ -50,8 +44,7 @@ public final class ConnectionReads implements ReadThrottle {
         }
     }
 
-    @Override
-    public void admit(Supplier<CompletableFuture<?>> read) {
+    private void admit(Supplier<CompletableFuture<?>> read) {
         execute(
                 () -> {
                     waiting.add(read);
@@ -59,57 +52,60 @@ public final class ConnectionReads implements ReadThrottle {
                 });
     }
 
-    @Override
-    public synchronized boolean tryAcquireLarge(int bytes, Runnable retry) {
-        if (largeBytes >= MAX_LARGE_BYTES) {
-            waitingLarge.add(retry);
-            return false;
-        }
-        if (socketBuffers.isFull()) {
-            // The server disconnects the clients that have stalled, which makes room.
-            socketBuffers.whenRoom(() -> execute(retry), bytes);
-            return false;
-        }
-        largeBytes += bytes;
-        return true;
+    /// Returns the throttle of one pull.
+    ///
+    /// @param responded completes once the pull's response is written
+    public ReadThrottle throttleUntil(CompletableFuture<?> responded) {
+        ResponseScheduler.Permit permit = responses.newPermit();
+        var _ = responded.whenComplete((_, _) -> closeWhenSent(permit));
+        return new ReadThrottle() {
+            @Override
+            public void execute(Runnable task) {
+                ConnectionReads.this.execute(task);
+            }
+
+            @Override
+            public void admit(Supplier<CompletableFuture<?>> read) {
+                ConnectionReads.this.admit(read);
+            }
+
+            @Override
+            public boolean tryAcquireLarge(int bytes, Runnable retry) {
+                if (permit.tryAcquire(bytes)) {
+                    return true;
+                }
+                var _ =
+                        permit.granted()
+                                .thenAccept(
+                                        isOpen -> {
+                                            if (isOpen) {
+                                                retry.run();
+                                            }
+                                        });
+                return false;
+            }
+
+            @Override
+            public void releaseLarge() {
+                permit.release();
+            }
+        };
     }
 
-    @Override
-    public synchronized void releaseLarge(int bytes) {
-        largeBytes -= bytes;
-        if (largeBytes < MAX_LARGE_BYTES) {
-            waitingLarge.forEach(this::execute);
-            waitingLarge.clear();
+    private void closeWhenSent(ResponseScheduler.Permit permit) {
+        if (permit.isHeld()) {
+            execute(
+                    () -> {
+                        unsent.add(permit);
+                        startWaiting();
+                    });
+        } else {
+            permit.close();
         }
     }
 
-    @Override
-    public void afterSend(Runnable task) {
-        execute(
-                () -> {
-                    if (channel.isWritable()) {
-                        task.run();
-                        return;
-                    }
-                    // The listener stays for as long as the client stalls. It must not keep the
-                    // task, which may refer to the messages.
-                    var pending = new AtomicReference<@Nullable Runnable>(task);
-                    Runnable runOnce =
-                            () -> {
-                                if (pending.getAndSet(null) instanceof Runnable first) {
-                                    first.run();
-                                }
-                            };
-                    var timeout =
-                            channel.eventLoop()
-                                    .schedule(runOnce, SLOW_CLIENT_MS, TimeUnit.MILLISECONDS);
-                    channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                            .addListener(
-                                    _ -> {
-                                        timeout.cancel(false);
-                                        runOnce.run();
-                                    });
-                });
+    private boolean hasBacklog() {
+        return channel.isActive() && !channel.isWritable();
     }
 
     /// Runs a whole request as one read.
@@ -126,9 +122,10 @@ public final class ConnectionReads implements ReadThrottle {
 
     /// Requests still run after the connection has closed, so that they release their memory.
     void startWaiting() {
-        while (inFlight < MAX_IN_FLIGHT
-                && !waiting.isEmpty()
-                && (channel.isWritable() || !channel.isActive())) {
+        while (!unsent.isEmpty() && !hasBacklog()) {
+            unsent.removeFirst().close();
+        }
+        while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty() && !hasBacklog()) {
             CompletableFuture<?> read = waiting.removeFirst().get();
             inFlight++;
             var _ =

@@ -9,8 +9,13 @@ import java.util.concurrent.CompletableFuture;
 /// An authenticated request.
 ///
 /// @param session the broker, as the sender may use it
+///
+/// @param responded completes once the response is written or dropped
 public record RemotingCall(
-        RemotingCommand request, BrokerSession session, RemotingConnection connection) {
+        RemotingCommand request,
+        BrokerSession session,
+        RemotingConnection connection,
+        CompletableFuture<?> responded) {
     /// Authorizes the sender in a consumer group. The results for one connection and group complete in call order, so that a commit is not overtaken by an older one, or by an unlock. Event loop.
     public CompletableFuture<QueueConsumer> consumer(String group) {
         return connection.inOrder(group, session.consumer(connection.client(), group, false));

@@ -73,7 +73,7 @@ public final class RemotingConnection {
         storeHost = services.routeTable().storeHost(local, remote);
         traffic = TcpServer.trafficOf(channel);
         login = new RemotingLogin(services, channel);
-        reads = new ConnectionReads(channel, services.socketBuffers());
+        reads = new ConnectionReads(channel, services.responses());
         client = new ClientRequests(this, channel);
         budget = new RequestBudget(services.memory(), () -> reads.execute(this::readFrames));
         traffic.countMemory(budget::heldBytes);
@@ -233,6 +233,7 @@ public final class RemotingConnection {
 
     private void onRequest(RemotingCommand request, long frameBytes) {
         traffic.onRequest();
+        reads.responses().onRequest();
         if (login.checkFast(request) instanceof Principal user) {
             dispatch(request, frameBytes, user);
             return;
@@ -277,8 +278,9 @@ public final class RemotingConnection {
             respond(request, null, BrokerException.unavailable("Too many pulls are waiting"));
             return;
         }
+        CompletableFuture<Boolean> responded = new CompletableFuture<>();
         var _ =
-                handle(request, user)
+                handle(request, user, responded)
                         .whenCompleteAsync(
                                 (response, failure) -> {
                                     if (isPoll) {
@@ -286,12 +288,17 @@ public final class RemotingConnection {
                                     } else {
                                         budget.release(bytes);
                                     }
-                                    respond(request, response, failure);
+                                    try {
+                                        respond(request, response, failure);
+                                    } finally {
+                                        responded.complete(true);
+                                    }
                                 },
                                 reads);
     }
 
-    private CompletableFuture<RemotingCommand> handle(RemotingCommand request, Principal user) {
+    private CompletableFuture<RemotingCommand> handle(
+            RemotingCommand request, Principal user, CompletableFuture<?> responded) {
         RemotingRoutes.Handler handler = services.routes().find(request.code());
         if (handler == null) {
             return completedFuture(
@@ -304,7 +311,7 @@ public final class RemotingConnection {
                 session = services.broker().session(user, remote.getAddress().getHostAddress());
                 traffic.identify(user, clientId);
             }
-            return handler.handle(new RemotingCall(request, session, this));
+            return handler.handle(new RemotingCall(request, session, this, responded));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -61,7 +61,7 @@ public final class RemotingServer implements Head {
                         context.authenticator(ClientProtocol.ROCKETMQ),
                         context.services().get(AccessKeys.class),
                         context.platform().memory(),
-                        server.socketBuffers(),
+                        server.responses(),
                         new Semaphore(RemotingLogin.MAX_LARGE_REQUESTS));
         Supplier<RemotingSocket> sockets = () -> new RemotingSocket(services);
         try {

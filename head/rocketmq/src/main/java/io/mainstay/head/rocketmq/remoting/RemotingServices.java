@@ -1,8 +1,8 @@
 package io.mainstay.head.rocketmq.remoting;
 
 import io.mainstay.access.api.AccessKeys;
-import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.rocketmq.broker.Broker;
 
@@ -18,5 +18,5 @@ record RemotingServices(
         Authenticator authenticator,
         AccessKeys keys,
         MemoryTree memory,
-        MemoryPool socketBuffers,
+        ResponseScheduler responses,
         Semaphore largeRequests) {}

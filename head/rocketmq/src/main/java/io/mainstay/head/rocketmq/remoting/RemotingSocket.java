@@ -44,6 +44,11 @@ final class RemotingSocket extends ChannelInboundHandlerAdapter implements TcpCo
     }
 
     @Override
+    public boolean blocksResponses() {
+        return connection != null && connection.reads().responses().blocksOthers();
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         if (connection == null) {
             connection = new RemotingConnection(services, context.channel());
