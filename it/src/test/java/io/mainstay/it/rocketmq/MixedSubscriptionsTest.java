@@ -140,6 +140,7 @@ class MixedSubscriptionsTest {
 
         assertThat(pull(old, 1)).isEqualTo(ofOld);
         // This one seeks before its first query.
+        canary.succeed(31, queue);
         assertThat(pull(canary, 1)).isEqualTo(ofNew);
         commit(old, 2);
         assertThat(committed(old)).isEqualTo(2);
@@ -156,6 +157,29 @@ class MixedSubscriptionsTest {
         assertThat(ofOld + pull(canary, 0)).isEqualTo("abca");
         commit(ofOld.isEmpty() ? canary : old, 4);
         assertThat(pull(ofOld.isEmpty() ? old : canary, 0)).isEmpty();
+    }
+
+    @Test
+    void pullConsumerThatReconnectsRepeatsNothingOfAnotherMember() throws Exception {
+        old.asPullConsumer();
+        canary.asPullConsumer();
+        join("*", "*");
+        boolean isOldOwner = !pull(old, committed(old)).isEmpty();
+        commit(isOldOwner ? old : canary, 4);
+
+        try (var _ = old;
+                var _ = canary) {
+            old = client().asPullConsumer();
+            canary = client().asPullConsumer();
+            join("*", "*");
+        }
+        RemotingWireClient follower = isOldOwner ? canary : old;
+        assertThat(pull(follower, 0)).isEmpty();
+        assertThat(pull(follower, 0)).as("after a lost response").isEmpty();
+        assertThat(pull(isOldOwner ? old : canary, 2)).as("the owner's own offset").isEqualTo("ca");
+
+        follower.succeed(31, queue);
+        assertThat(pull(follower, 0)).as("a seek").isEqualTo("abca");
     }
 
     /// Deploys a filter that consumes "b" and "c", and then takes it out of service.

@@ -423,6 +423,12 @@ public final class BrokerSession {
                 .thenApply(view -> new QueueConsumer(broker, this, key, view, channel, member));
     }
 
+    /// Notes that a client is about to seek, which its first pull at this node would not show.
+    public void announceSeek(ClientChannel channel, TopicView topic, int queue) {
+        MessageReader.checkQueue(topic, queue);
+        broker.clients().onSeekAnnounced(channel, topic.partitionId(queue));
+    }
+
     /// Makes all reachable nodes ignore the commits of a group's push consumers until these have
     /// followed a reset. The caller authorizes the reset.
     ///

@@ -301,6 +301,18 @@ public final class ClientRegistry {
                         });
     }
 
+    /// Notes that one of a client's pull consumers is about to seek in a queue.
+    synchronized void onSeekAnnounced(ClientChannel channel, long partition) {
+        if (clients.get(channel) instanceof Client client) {
+            for (GroupKey key : client.groups) {
+                if (memberOf(key, channel) instanceof GroupMember member
+                        && member.kind() == GroupMember.Kind.PULL) {
+                    progress(key, channel, partition).onSeekAnnounced();
+                }
+            }
+        }
+    }
+
     /// Notes a reset for this node's push consumers.
     synchronized void onReset(ClientRpcs.OffsetsReset reset) {
         for (Registration each : local(reset.group())) {

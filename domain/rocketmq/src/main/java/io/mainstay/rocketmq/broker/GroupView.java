@@ -226,18 +226,44 @@ final class GroupView {
                                                     > stored.offset())) {
                 continue;
             }
-            if (!holdsLock
-                    && !candidates.isEmpty()
-                    && !(isBalanced
-                                    ? ownerOf(stored.queue(), candidates, shares)
-                                    : candidates.getFirst())
-                            .subscriptions.equals(member.subscriptions())) {
+            if (!holdsLock && !isOwner(member, stored, candidates, isBalanced, shares)) {
                 next = stored.offset();
                 break;
             }
             own.add(stored);
         }
         return read.narrow(own, next);
+    }
+
+    /// Removes the messages that belong to other cohorts.
+    PullResult ownedBy(GroupMember member, boolean isBalanced, PullResult read) {
+        List<Share> shares = shares();
+        return read.narrow(
+                read.messages().stream()
+                        .filter(
+                                stored ->
+                                        isOwner(
+                                                member,
+                                                stored,
+                                                candidates(stored),
+                                                isBalanced,
+                                                shares))
+                        .toList(),
+                read.nextOffset());
+    }
+
+    private static boolean isOwner(
+            GroupMember member,
+            StoredMessage stored,
+            List<Cohort> candidates,
+            boolean isBalanced,
+            List<Share> shares) {
+        if (candidates.isEmpty()) {
+            return true;
+        }
+        Cohort owner =
+                isBalanced ? ownerOf(stored.queue(), candidates, shares) : candidates.getFirst();
+        return owner.subscriptions.equals(member.subscriptions());
     }
 
     /// Whether a cohort's filter came into use beyond a message, and so has never seen it.

@@ -190,7 +190,11 @@ public final class QueueConsumer {
                                     trackCatchUp(request.topic(), position, progress, reader);
                             long replayEnd = progress.replayEnd(position.of(reader));
                             if (request.offset() < replayEnd && (isShared || !ahead.isEmpty())) {
-                                return read.before(replayEnd);
+                                PullResult replay = read.before(replayEnd);
+                                return progress.isResuming()
+                                        ? current.ownedBy(
+                                                self, broker.supports(FormatLevel.V0_4), replay)
+                                        : replay;
                             }
                             PullResult unconsumed = ahead.removeFrom(read);
                             return isShared

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// - After a *reset*, a push consumer commits its old offset for another 10 s.
 /// - A pull consumer *seeks* by pulling a lower offset, and then replays all messages of its filter.
+/// - Its first pull without a query may be a seek, or may *resume* after a failover. Unless it has
+///   announced a seek, it replays only its own share, as the member that has the queue in RocketMQ.
 /// - An orderly member *hands over* its lock once it has committed every message that it received.
 final class QueueProgress {
     /// The estimated heap, with the entry of a map.
@@ -46,6 +48,8 @@ final class QueueProgress {
 
     private long committed = NONE;
     private boolean isSeeking;
+    private boolean isSeekAnnounced;
+    private boolean isResuming;
     private long replayEnd;
 
     /// The reader that is known to have no [ConsumedRanges] before it.
@@ -90,10 +94,21 @@ final class QueueProgress {
         return isRewind;
     }
 
+    synchronized void onSeekAnnounced() {
+        isSeekAnnounced = true;
+    }
+
+    synchronized boolean isResuming() {
+        return isResuming;
+    }
+
     /// @param maySeek whether the application chooses the offsets
     synchronized void onPull(long offset, boolean maySeek) {
         if (maySeek && (nextOffset == NONE || offset < nextOffset)) {
             isSeeking = true;
+            isResuming =
+                    !isSeekAnnounced
+                            && (nextOffset == NONE || (isResuming && offset == pullOffset));
             replayEnd = Math.max(replayEnd, nextOffset);
         }
         if (deliveredEnd == NONE) {

@@ -23,6 +23,16 @@ final class OffsetHandler {
         return call.session().topic(operation, call.request().text("topic"));
     }
 
+    private static CompletableFuture<TopicView> topicForSeek(RemotingCall call) {
+        return topic(call, KafkaAcl.DESCRIBE)
+                .thenApply(
+                        topic -> {
+                            call.session()
+                                    .announceSeek(call.connection().client(), topic, queue(call));
+                            return topic;
+                        });
+    }
+
     private static int queue(RemotingCall call) {
         return call.request().integer("queueId");
     }
@@ -102,8 +112,11 @@ final class OffsetHandler {
                 .thenCompose(topic -> call.session().range(topic, queue(call)));
     }
 
+    /// A lite pull consumer checks the target of each `seek` with this request.
     static CompletableFuture<RemotingCommand> minOffset(RemotingCall call) {
-        return range(call).thenApply(range -> responseOf(range.start()));
+        return topicForSeek(call)
+                .thenCompose(topic -> call.session().range(topic, queue(call)))
+                .thenApply(range -> responseOf(range.start()));
     }
 
     static CompletableFuture<RemotingCommand> maxOffset(RemotingCall call) {
@@ -118,7 +131,7 @@ final class OffsetHandler {
                 .reads()
                 .run(
                         () ->
-                                topic(call, KafkaAcl.DESCRIBE)
+                                topicForSeek(call)
                                         .thenCompose(
                                                 topic ->
                                                         call.session()
