@@ -585,6 +585,23 @@ class RemotingProtocolTest {
     }
 
     @Test
+    void topicKeepsItsOrderFlag() throws Exception {
+        String topic = "readQueueNums=1&writeQueueNums=1&perm=6&topic=order-flag";
+        for (boolean order : List.of(true, false)) {
+            wire.succeed(17, topic + "&order=" + order);
+            assertThat(RemotingWireClient.text(wire.call(351, topic)))
+                    .contains("\"order\":" + order);
+        }
+    }
+
+    @Test
+    void severalRetryQueuesAreRejected() throws Exception {
+        var response = wire.call(200, "", "{'groupName':'wide','retryQueueNums':2}");
+        assertThat(response.getCode()).isNotZero();
+        assertThat(response.getRemark()).contains("retryQueueNums");
+    }
+
+    @Test
     void monitoringToolsGetStatsAtTheVipPort() throws Exception {
         wire.send("watched", "", "12345");
         wire.heartbeat("c", "watchers", "watched");

@@ -31,10 +31,10 @@ import java.util.TreeSet;
 public record MetadataEditor(AdminSession admin) {
 
     /// @param messageType a value of [TopicSetting#ROCKETMQ_MESSAGE_TYPE]; `null` keeps the current one
-    public record TopicConfig(int queues, @Nullable String messageType) {}
+    public record TopicConfig(int queues, boolean isOrdered, @Nullable String messageType) {}
 
-    /// Creates a topic, or adds queues to it and changes its type. Until an upgrade from 0.3.0 is
-    /// finalized, the type is not stored.
+    /// Creates a topic, or adds queues to it and changes its settings. Until an upgrade from 0.3.0 is
+    /// finalized, these are not stored.
     public void putTopic(String name, TopicConfig config) {
         int queues = config.queues;
         admin.awaitCurrentMetadata();
@@ -54,16 +54,21 @@ public record MetadataEditor(AdminSession admin) {
             admin.user().permissions().checkTopic(KafkaAcl.ALTER, name);
             change("growth of topic " + name, new TopicChange.Grow(topic.name(), queues));
         }
-        TopicSetting setting = TopicSetting.ROCKETMQ_MESSAGE_TYPE;
+        Map<String, String> changes = new TreeMap<>();
         if (config.messageType instanceof String type
-                && !type.equals(topic.setting(setting))
-                && admin.broker().supports(FormatLevel.V0_4)) {
+                && !type.equals(topic.setting(TopicSetting.ROCKETMQ_MESSAGE_TYPE))) {
+            changes.put(TopicSetting.ROCKETMQ_MESSAGE_TYPE.key(), type);
+        }
+        if (config.isOrdered != Boolean.parseBoolean(topic.setting(TopicSetting.ROCKETMQ_ORDER))) {
+            changes.put(TopicSetting.ROCKETMQ_ORDER.key(), String.valueOf(config.isOrdered));
+        }
+        if (!changes.isEmpty() && admin.broker().supports(FormatLevel.V0_4)) {
             if (existing.isPresent()) {
                 admin.user().permissions().checkTopic(KafkaAcl.ALTER, name);
             }
             change(
-                    "message type of topic " + name,
-                    new TopicChange.Configure(topic.name(), Map.of(setting.key(), type)));
+                    "settings of topic " + name,
+                    new TopicChange.Configure(topic.name(), Map.copyOf(changes)));
         }
     }
 

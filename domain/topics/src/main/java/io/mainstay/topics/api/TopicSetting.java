@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// The settings of a topic: the keys of Kafka 4.4, with its types and defaults, and Mainstay's own
-/// `delayed.delivery.enable` and `rocketmq.message.type`.
+/// `delayed.delivery.enable` and `rocketmq.*`.
 ///
 /// The ranges are also Kafka's, except where release 0.2.0 accepted further values. Keys for
 /// Kafka's segment files and replica moves are stored and reported because tools
@@ -99,6 +99,11 @@ public enum TopicSetting {
                     Kind.CHOICE, "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED", "UNSPECIFIED"),
             "NORMAL",
             "The type that RocketMQ's tools show; the topic takes messages of all types."),
+    ROCKETMQ_ORDER(
+            "rocketmq.order",
+            AllowedValues.SWITCH,
+            "false",
+            "The order flag that RocketMQ's tools show; every topic keeps the order of its messages."),
     MAX_COMPACTION_LAG_MS(
             "max.compaction.lag.ms",
             AllowedValues.longs(-1),
@@ -228,7 +233,9 @@ public enum TopicSetting {
 
     /// Whether Kafka lacks this key.
     public boolean isExtension() {
-        return this == DELAYED_DELIVERY_ENABLE || this == ROCKETMQ_MESSAGE_TYPE;
+        return this == DELAYED_DELIVERY_ENABLE
+                || this == ROCKETMQ_MESSAGE_TYPE
+                || this == ROCKETMQ_ORDER;
     }
 
     public Kind kind() {

@@ -125,19 +125,22 @@ final class TopicChangeService {
         return formatLevel.getAsInt() < FormatLevel.V0_3;
     }
 
-    /// Whether a change has a setting that release 0.3.0 does not know.
-    private static boolean setsMessageType(TopicChange change) {
-        String key = TopicSetting.ROCKETMQ_MESSAGE_TYPE.key();
+    private static boolean sets(TopicChange change, String key) {
         return (change instanceof TopicChange.Create create && create.settings().get(key) != null)
                 || (change instanceof TopicChange.Configure configure
                         && configure.settings().get(key) != null);
     }
 
     private @Nullable Result<TopicView> validate(TopicChange change) {
-        if (formatLevel.getAsInt() < FormatLevel.V0_4 && setsMessageType(change)) {
-            return new Result.Rejected<>(
-                    TopicError.BAD_SETTING,
-                    "rocketmq.message.type cannot be set until the upgrade is completed with 'mainstay cluster finalize'");
+        // Release 0.3.0 does not know these settings.
+        for (TopicSetting setting :
+                List.of(TopicSetting.ROCKETMQ_MESSAGE_TYPE, TopicSetting.ROCKETMQ_ORDER)) {
+            if (formatLevel.getAsInt() < FormatLevel.V0_4 && sets(change, setting.key())) {
+                return new Result.Rejected<>(
+                        TopicError.BAD_SETTING,
+                        setting.key()
+                                + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'");
+            }
         }
         Result<TopicView> internal = validateInternalTopic(change);
         TopicView current = topics.view().topic(change.name());

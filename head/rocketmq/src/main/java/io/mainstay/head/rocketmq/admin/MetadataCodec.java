@@ -63,12 +63,12 @@ final class MetadataCodec {
                 permission);
     }
 
-    /// Every topic keeps the order of its messages, so `order` need not be stored.
     static TopicConfig checkTopic(
             int readQueues,
             int writeQueues,
             int permission,
             int systemFlag,
+            boolean isOrdered,
             Map<String, String> attributes) {
         require(readQueues == writeQueues, "readQueueNums must equal writeQueueNums");
         require(
@@ -82,7 +82,7 @@ final class MetadataCodec {
                                         .matches(
                                                 "[+-]?(message\\.type=\\w*|queue\\.type=SimpleCQ|cleanup\\.policy=DELETE)"),
                                 "The topic attribute '%.100s' is not supported".formatted(name)));
-        return new TopicConfig(writeQueues, messageTypeOf(attributes));
+        return new TopicConfig(writeQueues, isOrdered, messageTypeOf(attributes));
     }
 
     private static @Nullable String messageTypeOf(Map<String, String> attributes) {
@@ -109,6 +109,7 @@ final class MetadataCodec {
                 integer(topic, "writeQueueNums", 16),
                 integer(topic, "perm", READ | WRITE),
                 integer(topic, "topicSysFlag", 0),
+                flag(topic, "order", false),
                 attributes);
     }
 
@@ -133,7 +134,9 @@ final class MetadataCodec {
 
     /// Returns the changes to the group's settings.
     static Map<String, @Nullable String> parseGroup(JsonNode group, GroupConfig current) {
-        require(integer(group, "retryQueueNums", 1) > 0, "retryQueueNums must be at least 1");
+        require(
+                integer(group, "retryQueueNums", 1) == 1,
+                "retryQueueNums must be 1: a retry topic has one queue");
         require(integer(group, "groupSysFlag", 0) == 0, "groupSysFlag must be 0");
         require(group.path("attributes").isEmpty(), "The attributes of a group are not supported");
         RetryDelays delays = parseRetryPolicy(group.path("groupRetryPolicy"));

@@ -38,6 +38,7 @@ final class TopicAdminHandlers {
                         request.integer("writeQueueNums"),
                         request.integer("perm"),
                         request.integer("topicSysFlag", 0),
+                        Boolean.parseBoolean(request.text("order", "false")),
                         attributes);
         new MetadataEditor(call.admin()).putTopic(request.text("topic"), config);
         return RemotingCommand.success();
@@ -97,6 +98,7 @@ final class TopicAdminHandlers {
                 Map.of(
                         MetadataCodec.MESSAGE_TYPE,
                         topic.setting(TopicSetting.ROCKETMQ_MESSAGE_TYPE)));
+        config.put("order", Boolean.parseBoolean(topic.setting(TopicSetting.ROCKETMQ_ORDER)));
         return config;
     }
 
