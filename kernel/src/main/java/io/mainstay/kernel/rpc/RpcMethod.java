@@ -107,6 +107,7 @@ public record RpcMethod<Q, A>(
         public static final int ROCKETMQ_RATE = 185;
         public static final int ROCKETMQ_STATISTIC = 186;
         public static final int ROCKETMQ_OFFSETS_RESET = 187;
+        public static final int ROCKETMQ_PULL_OFFSETS = 188;
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 

@@ -12,6 +12,7 @@ import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.api.StoredMessage;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSession;
+import io.mainstay.rocketmq.pop.PopConsumers;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicStore;
@@ -29,6 +30,7 @@ public record AdminSession(
         Broker broker,
         BrokerSession user,
         HeldRecords held,
+        PopConsumers pops,
         QueueTruncator truncator,
         Clock clock) {
 

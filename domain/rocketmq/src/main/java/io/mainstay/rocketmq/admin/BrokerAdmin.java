@@ -7,6 +7,7 @@ import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSession;
+import io.mainstay.rocketmq.pop.PopConsumers;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
@@ -35,6 +36,7 @@ public final class BrokerAdmin {
 
     private final Broker broker;
     private final HeldRecords held;
+    private final PopConsumers pops;
     private final QueueTruncator truncator;
     private final Platform platform;
     private final Semaphore running = new Semaphore(MAX_RUNNING, true);
@@ -50,6 +52,7 @@ public final class BrokerAdmin {
     public BrokerAdmin(Broker broker, NodeServices services, Platform platform) {
         this.broker = broker;
         this.held = services.get(HeldRecords.class);
+        this.pops = services.get(PopConsumers.class);
         this.truncator =
                 new QueueTruncator(
                         services.get(PeerRpc.class), services.get(TopicNamespaces.class));
@@ -70,7 +73,7 @@ public final class BrokerAdmin {
             result.completeExceptionally(busy());
         } else {
             AdminSession admin =
-                    new AdminSession(broker, session, held, truncator, platform.clock());
+                    new AdminSession(broker, session, held, pops, truncator, platform.clock());
             Supplier<T> limited =
                     () ->
                             withPermit(

@@ -51,6 +51,13 @@ public record GroupInspector(AdminSession admin) {
         return describe(group).offsets().stream().filter(this::isVisible).toList();
     }
 
+    /// Returns the offset after the messages that a group has received, by queue, where it is known.
+    public Map<Integer, Long> deliveredOffsets(String group, TopicView topic) {
+        Map<Integer, Long> offsets = new HashMap<>(await(admin.user().pullOffsets(group, topic)));
+        await(admin.pops().popOffsets(group, topic)).forEach(offsets::putIfAbsent);
+        return offsets;
+    }
+
     private boolean isVisible(ConsumerGroupAdmin.GroupOffset offset) {
         return admin.user()
                 .permissions()

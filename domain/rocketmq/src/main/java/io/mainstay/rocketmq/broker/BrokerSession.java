@@ -6,6 +6,7 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.BrokerException.Reason;
 import io.mainstay.rocketmq.api.ClientChannel;
@@ -427,6 +428,15 @@ public final class BrokerSession {
     public void announceSeek(ClientChannel channel, TopicView topic, int queue) {
         MessageReader.checkQueue(topic, queue);
         broker.clients().onSeekAnnounced(channel, topic.partitionId(queue));
+    }
+
+    /// Returns how far a group's connected remoting consumers have pulled, by queue.
+    public CompletableFuture<Map<Integer, Long>> pullOffsets(String group, TopicView topic) {
+        permissions.checkGroup(KafkaAcl.DESCRIBE, group);
+        return broker.clients()
+                .pullOffsets(
+                        new ClientRpcs.GroupTopic(key(group, false), topic.number()),
+                        broker.supports(FormatLevel.V0_4));
     }
 
     /// Makes all reachable nodes ignore the commits of a group's push consumers until these have

@@ -8,10 +8,13 @@ import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.ClientChannel;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.broker.ClientRpcs.ClientRequest;
+import io.mainstay.rocketmq.broker.ClientRpcs.PullOffset;
 import io.mainstay.rocketmq.broker.ClientRpcs.Sighting;
+import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Tracks the groups of this node's clients, and combines them with those of the other nodes. Membership is not replicated: heartbeats rebuild it. Thread-safe.
@@ -80,6 +84,9 @@ public final class ClientRegistry {
         this.rpc = rpc;
         this.clock = clock;
         rpc.serve(ClientRpcs.MEMBERS, (_, key, done) -> done.accept(sightings(key)));
+        rpc.serve(
+                ClientRpcs.PULL_OFFSETS,
+                (_, request, done) -> done.accept(localPullOffsets(request)));
         rpc.serve(
                 ClientRpcs.MEMBERS_CHANGED,
                 (_, key, done) -> {
@@ -311,6 +318,48 @@ public final class ClientRegistry {
                 }
             }
         }
+    }
+
+    private synchronized List<PullOffset> localPullOffsets(ClientRpcs.GroupTopic request) {
+        List<PullOffset> found = new ArrayList<>();
+        if (groups.get(request.group()) instanceof Group group) {
+            for (Map<Long, QueueProgress> queues : group.progress.values()) {
+                queues.forEach(
+                        (partition, progress) -> {
+                            if (TopicView.numberOf(partition) == request.topic()) {
+                                progress.pullOffset(TopicView.indexOf(partition))
+                                        .ifPresent(found::add);
+                            }
+                        });
+            }
+        }
+        return found;
+    }
+
+    /// Returns the offset after the latest pull in each queue.
+    ///
+    /// @param asksOthers whether the other nodes serve this call
+    CompletableFuture<Map<Integer, Long>> pullOffsets(
+            ClientRpcs.GroupTopic request, boolean asksOthers) {
+        CompletableFuture<Stream<PullOffset>> all = new CompletableFuture<>();
+        if (asksOthers) {
+            rpc.callAll(
+                    ClientRpcs.PULL_OFFSETS,
+                    request,
+                    responses ->
+                            all.complete(
+                                    responses.byNode().values().stream().flatMap(List::stream)));
+        } else {
+            all.complete(localPullOffsets(request).stream());
+        }
+        return all.thenApply(
+                pulls ->
+                        pulls.sorted(Comparator.comparingLong(PullOffset::ageMs))
+                                .collect(
+                                        Collectors.toMap(
+                                                PullOffset::queue,
+                                                PullOffset::offset,
+                                                (latest, _) -> latest)));
     }
 
     /// Notes a reset for this node's push consumers.

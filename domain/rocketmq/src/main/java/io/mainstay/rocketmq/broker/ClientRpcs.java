@@ -3,6 +3,8 @@ package io.mainstay.rocketmq.broker;
 import io.mainstay.common.codec.Codec;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Since;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.rocketmq.api.GroupMember;
 
@@ -28,6 +30,17 @@ final class ClientRpcs {
     /// @param offsets by partition id
     @Encoded
     record OffsetsReset(GroupKey group, Map<Long, Long> offsets) {}
+
+    /// @param topic its number
+    @Encoded
+    @Since(FormatLevel.V0_4)
+    record GroupTopic(GroupKey group, int topic) {}
+
+    /// @param offset the one that a member pulls next
+    /// @param ageMs the time since its latest pull
+    @Encoded
+    @Since(FormatLevel.V0_4)
+    record PullOffset(int queue, long offset, long ageMs) {}
 
     private static final Codec<GroupKey> KEY = FieldCodec.of(GroupKey.class);
 
@@ -61,6 +74,13 @@ final class ClientRpcs {
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     FieldCodec.of(OffsetsReset.class),
                     RpcMethod.ACK);
+
+    static final RpcMethod<GroupTopic, List<PullOffset>> PULL_OFFSETS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.ROCKETMQ_PULL_OFFSETS,
+                    MEMBERS_TIMEOUT_MS,
+                    FieldCodec.of(GroupTopic.class),
+                    FieldCodec.of(PullOffset.class).list());
 
     private ClientRpcs() {}
 }

@@ -6,6 +6,7 @@ import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.PullResult;
 import io.mainstay.topics.api.GroupOffsetStore;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks one member's queries, pulls and commits in one queue, on one connection. Thread-safe.
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /// - An orderly member *hands over* its lock once it has committed every message that it received.
 final class QueueProgress {
     /// The estimated heap, with the entry of a map.
-    static final long BYTES = 176;
+    static final long BYTES = 184;
 
     /// A client follows one reset after another, and takes 10 s for each.
     private static final long RESET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -42,6 +43,7 @@ final class QueueProgress {
     private long pullOffset = NONE;
 
     private long nextOffset = NONE;
+    private long pullNanos;
 
     /// The offset after the last message that the member may still be consuming.
     private long deliveredEnd = NONE;
@@ -65,6 +67,7 @@ final class QueueProgress {
 
     synchronized void onReset(long offset) {
         resetOffset = offset;
+        pullOffset = NONE;
         resetNanos = clock.nanoTime();
     }
 
@@ -115,6 +118,7 @@ final class QueueProgress {
             deliveredEnd = offset;
         }
         pullOffset = offset;
+        pullNanos = clock.nanoTime();
         nextOffset = offset;
     }
 
@@ -125,6 +129,17 @@ final class QueueProgress {
                 deliveredEnd = result.messages().getLast().offset() + 1;
             }
         }
+    }
+
+    /// Returns nothing if the member has not pulled since a query or a reset.
+    synchronized Optional<ClientRpcs.PullOffset> pullOffset(int queue) {
+        return pullOffset == NONE
+                ? Optional.empty()
+                : Optional.of(
+                        new ClientRpcs.PullOffset(
+                                queue,
+                                nextOffset,
+                                TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - pullNanos)));
     }
 
     /// Whether a pull depends on the group's positions even if all members subscribe alike.

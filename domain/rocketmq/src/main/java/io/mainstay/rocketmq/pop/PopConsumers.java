@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -109,6 +110,44 @@ public final class PopConsumers {
                                                                 this,
                                                                 new BrokerPopGroup(session, group),
                                                                 view)));
+    }
+
+    /// Returns the first offset that a group has not received, for the queues that it pops.
+    public CompletableFuture<Map<Integer, Long>> popOffsets(String group, TopicView topic) {
+        Map<Integer, Long> offsets = new ConcurrentHashMap<>();
+        return store.fetch(topic.namespace(), group, topic.partitionIds())
+                .thenCompose(
+                        committed ->
+                                CompletableFuture.allOf(
+                                        committed.entrySet().stream()
+                                                .map(
+                                                        each ->
+                                                                addPopOffset(
+                                                                        new GroupQueue(
+                                                                                topic,
+                                                                                TopicView.indexOf(
+                                                                                        each
+                                                                                                .getKey()),
+                                                                                group),
+                                                                        CursorStore.epochOf(
+                                                                                each.getValue()),
+                                                                        offsets))
+                                                .toArray(CompletableFuture[]::new)))
+                .thenApply(_ -> offsets);
+    }
+
+    private CompletableFuture<Void> addPopOffset(
+            GroupQueue queue, long epoch, Map<Integer, Long> offsets) {
+        if (epoch == 0) {
+            return CompletableFuture.allOf();
+        }
+        return store.view(queue, queue.topic().number(), List.of())
+                .thenAccept(
+                        cursor -> {
+                            if (cursor.epoch() == epoch) {
+                                offsets.put(queue.index(), cursor.next());
+                            }
+                        });
     }
 
     void enqueue(

@@ -81,10 +81,6 @@ public final class RocketMqDomain implements Domain {
                         context.settings(),
                         () -> context.placement().placement().level());
         context.services().register(Broker.class, broker);
-        context.services()
-                .register(
-                        BrokerAdmin.class,
-                        new BrokerAdmin(broker, context.services(), context.platform()));
         SubscriptionConflicts.addCheck(
                 context.services().get(HealthChecks.class),
                 broker.clients(),
@@ -105,6 +101,10 @@ public final class RocketMqDomain implements Domain {
                         name -> namespaces.in(name).conditionalOffsets(),
                         namespaces::view);
         context.services().register(PopConsumers.class, consumers);
+        context.services()
+                .register(
+                        BrokerAdmin.class,
+                        new BrokerAdmin(broker, context.services(), context.platform()));
         context.services().register(NodeEndpoints.class, this::endpoints);
     }
 

@@ -125,6 +125,8 @@ final class GroupAdminHandlers {
                 continue;
             }
             Map<Integer, Long> committed = committed(call, group, topic);
+            Map<Integer, Long> delivered =
+                    new GroupInspector(call.admin()).deliveredOffsets(group, topic);
             rate +=
                     StatsHandlers.rate(
                             call, MessageRates.Flow.deliveries(call.namespace(), group, name));
@@ -139,7 +141,11 @@ final class GroupAdminHandlers {
                                 "consumerOffset",
                                 offset,
                                 "pullOffset",
-                                offset,
+                                Math.max(
+                                        offset,
+                                        Math.min(
+                                                range.stableEnd(),
+                                                delivered.getOrDefault(queue, offset))),
                                 "lastTimestamp",
                                 call.admin().storedMs(topic, queue, offset - 1)));
             }
