@@ -36,6 +36,9 @@ public class GroupClock {
 
     private volatile Anchor anchor;
 
+/// Whether the anchor is from an entry that may have been old when it arrived. Guarded by this.
+private boolean isUnconfirmed;
+
     public GroupClock(Clock clock) {
         this.clock = clock;
         this.anchor = new Anchor(0, clock.nanoTime(), false);
@@ -55,6 +58,11 @@ public class GroupClock {
         long at = clock.nanoTime();
         boolean isTrusted = clock.isTrusted();
         long now = now(last, at, soleVoter);
+if (isUnconfirmed && isTrusted) {
+// Elected before its leader has confirmed the time, so it starts like a restarted replica.
+now = Math.max(now, wallNanos());
+isUnconfirmed = false;
+}
         anchor = new Anchor(now, at, last.continuous || isTrusted);
         return TimeUnit.NANOSECONDS.toMillis(now);
     }
@@ -84,7 +92,12 @@ public class GroupClock {
         return Math.abs(toNanos - fromNanos) > STEP_NANOS && clock.allowsSteps();
     }
 
-    /// Returns this node's wall clock.
+    /// Whether this process has seen a live leader timestamp.
+boolean isContinuous() { return anchor.continuous; }
+
+synchronized void setUnconfirmed(boolean value) { isUnconfirmed = value; }
+
+/// Returns this node's wall clock.
     long wallNanos() {
         return TimeUnit.MILLISECONDS.toNanos(clock.wallMs());
     }
