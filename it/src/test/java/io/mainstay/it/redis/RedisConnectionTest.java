@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 
 /// Tests the commands about connections and the server, pipelining and limits.
@@ -140,6 +141,15 @@ class RedisConnectionTest {
         client.close();
         awaitClient(id, String::isEmpty);
         assertThat(other.call("RPUSH jobs a", "PING", "LPOP jobs")).isEqualTo(":1 | +PONG | a");
+    }
+
+    @Test
+    void halfClosedClientReceivesItsElement() throws IOException {
+        client.send("RPUSH half-closed a b", "BLPOP half-closed 0");
+        client.shutdownOutput();
+        assertThat(List.of(client.read(), client.read(), client.read()))
+                .containsExactly(":2", "*2 half-closed a", RawRedisSocket.CLOSED);
+        assertThat(other.call("LRANGE half-closed 0 -1")).isEqualTo("*1 b");
     }
 
     @Test
@@ -336,6 +346,27 @@ class RedisConnectionTest {
                                     "SET cached 1"))
                     .isEqualTo("+OK | $-1 | +OK");
             assertThat(subscriber.read()).isEqualTo("*3 message __redis__:invalidate *1 cached");
+        }
+    }
+
+    @Test
+    void monitorShowsTheCommandsOfEachScriptBehindIt() throws IOException {
+        try (var monitor = new RawRedisSocket(node.redisPort())) {
+            monitor.call("MONITOR");
+            String script = " \"return redis.call('GET', ARGV[1])\" 0 ";
+            client.call(
+                    "EVAL_RO" + script + "a",
+                    "MULTI",
+                    "EVAL" + script + "b",
+                    "EVAL" + script + "c",
+                    "EXEC");
+            StringBuilder lines = new StringBuilder();
+            while (lines.indexOf("EXEC") < 0) {
+                lines.append(monitor.read());
+            }
+            assertThat(lines.toString().replace("\"", ""))
+                    .containsSubsequence(
+                            "0 a", "[0 lua] GET a", "0 b", "[0 lua] GET b", "0 c", "[0 lua] GET c");
         }
     }
 

@@ -77,6 +77,15 @@ class RedisDifferentialTest {
     }
 
     @Test
+    void blockedClientsAreServedAsByValkey() throws IOException {
+        for (int seed = 0; seed < 3 * EPISODES; seed++) {
+            assertThat(BlockingEpisode.run(node.redisPort(), seed))
+                    .as("seed %d", seed)
+                    .isEqualTo(BlockingEpisode.run(valkey.port(), seed));
+        }
+    }
+
+    @Test
     void dumpsMoveInBothDirections() throws IOException {
         for (int seed = 0; seed < Math.max(10, EPISODES / 4); seed++) {
             run(valkey.port(), 2, RandomRedisCommands.episode(seed, COMMANDS_PER_EPISODE));

@@ -112,6 +112,24 @@ class RedisOneServerTest {
     }
 
     @Test
+    void clientThatClosesBehindItsRequestTakesNothing() throws IOException {
+        RawRedisSocket writer = connect(1);
+        writer.call("XGROUP CREATE s g 0 MKSTREAM");
+        for (int i = 1; i <= 15; i++) {
+            for (String command :
+                    List.of("BLPOP jobs 0", "XREADGROUP GROUP g gone BLOCK 0 STREAMS s >")) {
+                try (RawRedisSocket gone = connect(1 + i % 3)) {
+                    gone.send(command);
+                }
+            }
+            writer.call("RPUSH jobs " + i, "XADD s " + i + " f v");
+            assertThat(writer.call("BLPOP jobs 0", "XREADGROUP GROUP g c BLOCK 0 STREAMS s >"))
+                    .startsWith("*2 jobs " + i + " |")
+                    .contains(i + "-0");
+        }
+    }
+
+    @Test
     void connectionsOfOtherNodesAreMonitoredInvalidatedAndKilled() throws IOException {
         RawRedisSocket monitor = connect(1);
         RawRedisSocket cache = connect(2);

@@ -9,6 +9,5 @@ import java.util.List;
 /// @param timeoutMs 0 for no timeout
 /// @param retry the command to run when a key is ready, with XREAD's `$` resolved; may block again
 /// @param group the consumer group of XREADGROUP; empty for other commands
-/// @param count the most entries that XREADGROUP takes from each stream; 0 for other commands
 public record BlockingWait(
-        List<Bytes> keys, String type, long timeoutMs, byte[][] retry, byte[] group, long count) {}
+        List<Bytes> keys, String type, long timeoutMs, byte[][] retry, byte[] group) {}

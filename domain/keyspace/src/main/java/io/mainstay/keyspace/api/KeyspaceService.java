@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// The replicated keyspace, as one node serves it. Thread-safe and non-blocking.
@@ -68,6 +69,9 @@ public interface KeyspaceService {
     /// Sets this node's handler for [#queryConnections].
     void serveConnections(
             Function<ConnectionQuery, CompletableFuture<ConnectionQuery.Page>> handler);
+
+    /// Enables [KeyspaceSession.Listener#onScriptCalls] while the condition holds, which any thread tests.
+    void reportScriptCallsWhile(BooleanSupplier condition);
 
     /// Returns how many replicas besides the leader have each acknowledged write.
     int syncedReplicas();

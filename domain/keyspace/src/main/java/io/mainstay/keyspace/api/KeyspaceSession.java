@@ -25,8 +25,19 @@ public interface KeyspaceSession {
         /// @param keys empty if any key may have
         default void onInvalidated(List<Bytes> keys) {}
 
+        /// Reports the commands that a request's scripts have run, just before its reply.
+        default void onScriptCalls(List<ScriptCall> calls) {}
+
         /// Called when [#hasCapacity] has returned false and should be checked again.
         void onCapacity();
+
+        /// Runs `send`, which replies with popped elements.
+        ///
+        /// @param done called once, with false only if the client cannot have received the reply
+        default void deliver(Runnable send, Consumer<Boolean> done) {
+            done.accept(true);
+            send.run();
+        }
 
         /// Whether the connection takes more replies. After false, it must call [#resume].
         default boolean isWritable() {

@@ -7,13 +7,14 @@ import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.ScriptCall;
 import io.mainstay.keyspace.view.ClusterClients;
 import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.Keyspace;
 import io.mainstay.keyspace.view.ListValue;
-import io.mainstay.keyspace.view.PopTicket;
 import io.mainstay.keyspace.view.PoppedElements;
 import io.mainstay.keyspace.view.SortedSetValue;
+import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.Value;
 import io.mainstay.keyspace.view.collection.CountedTree;
 
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -68,13 +68,13 @@ public final class Execution extends KeyspaceEditor {
     public static final int MAX_SCRIPT_READS = 1_024;
 
     private final List<ScriptRead> scriptReads = new ArrayList<>();
+    private @Nullable ScriptCallLog scriptCalls;
     private boolean isInScript;
     private final long maxBytes;
     private final List<UsedKey> usedKeys = new ArrayList<>();
     private ClusterClients clients = NO_CLIENTS;
     private @Nullable ReceiverCounter receiverCounter;
-    private @Nullable PoppedElements popped;
-    private long waitOrder = Long.MAX_VALUE;
+    private final List<PoppedElements> popped = new ArrayList<>();
     private boolean touchesKeys = true;
     private boolean isInTouchingCommand;
 
@@ -167,6 +167,7 @@ public final class Execution extends KeyspaceEditor {
         }
         rollBack(start);
         blockingWait = null;
+        popped.clear();
         return new Reply.Failure(error);
     }
 
@@ -180,6 +181,11 @@ public final class Execution extends KeyspaceEditor {
         }
         budget().chargeReads(args.length);
         budget().chargeCopy(argumentBytes);
+        if (scriptCalls != null && isInScript) {
+            scriptCalls.add(database(), args);
+        } else if (scriptCalls != null && isScript(spec)) {
+            scriptCalls.onScript();
+        }
         boolean isWrite = spec.has(CommandFlag.WRITE);
         if (!isPermitted(spec)) {
             return new Reply.Failure(
@@ -201,6 +207,7 @@ public final class Execution extends KeyspaceEditor {
             return reply;
         } catch (CommandException e) {
             rollBack(start);
+            popped.clear();
             budget().chargeWrites(args.length);
             return e.reply();
         } finally {
@@ -258,17 +265,12 @@ public final class Execution extends KeyspaceEditor {
 
     /// Records what the command waits for, if it may block, and returns the timeout reply.
     public Reply block(List<byte[]> keys, String type, long timeoutMs, byte[][] retry) {
-        return block(keys, type, timeoutMs, retry, new byte[0], 0);
+        return block(keys, type, timeoutMs, retry, new byte[0]);
     }
 
     /// See [BlockingWait] for the parameters.
     public Reply block(
-            List<byte[]> keys,
-            String type,
-            long timeoutMs,
-            byte[][] retry,
-            byte[] group,
-            long count) {
+            List<byte[]> keys, String type, long timeoutMs, byte[][] retry, byte[] group) {
         if (mayBlock) {
             blockingWait =
                     new BlockingWait(
@@ -276,28 +278,9 @@ public final class Execution extends KeyspaceEditor {
                             type,
                             timeoutMs,
                             retry,
-                            group,
-                            count);
+                            group);
         }
         return Reply.NULL_ARRAY;
-    }
-
-    /// Runs the command of a waiting ticket, which only the tickets before it can precede.
-    public void setWaitOrder(long order) {
-        waitOrder = order;
-    }
-
-    /// Returns how many of a consumer group's undelivered entries are not reserved for consumers that
-    /// have blocked earlier.
-    public long unreservedEntries(byte[] key, byte[] group, long undelivered) {
-        long left = undelivered;
-        Iterator<PopTicket> earlier =
-                clients.tickets().consumersBefore(namespace(), database(), key, group, waitOrder);
-        while (left > 0 && earlier.hasNext()) {
-            budget().chargeReads(1);
-            left -= Math.min(left, earlier.next().request().count());
-        }
-        return left;
     }
 
     public @Nullable BlockingWait blockingWait() {
@@ -380,6 +363,14 @@ public final class Execution extends KeyspaceEditor {
         return scriptReads;
     }
 
+    public void collectScriptCalls(long maxBytes) {
+        scriptCalls = new ScriptCallLog(maxBytes);
+    }
+
+    public List<ScriptCall> scriptCalls() {
+        return scriptCalls == null ? List.of() : scriptCalls.calls();
+    }
+
     public List<UsedKey> usedKeys() {
         return usedKeys;
     }
@@ -387,7 +378,7 @@ public final class Execution extends KeyspaceEditor {
     /// Records what a blocking command is about to take from an existing list or sorted set.
     public void beforePop(
             byte[] key, long count, boolean isFromEnd, byte @Nullable [] target, boolean isToEnd) {
-        if (mayBlock && hasLevel6()) {
+        if (recordsPops()) {
             KeyEntry entry = Objects.requireNonNull(super.entry(key));
             int size = entry.value().size();
             int taken = (int) Math.min(count, size);
@@ -401,7 +392,7 @@ public final class Execution extends KeyspaceEditor {
                                     ((SortedSetValue) entry.value())
                                             .byRank()
                                             .slice(from, from + taken));
-            popped =
+            popped.add(
                     new PoppedElements(
                             key,
                             elements,
@@ -409,12 +400,23 @@ public final class Execution extends KeyspaceEditor {
                             entry.deadlineMs(),
                             version(),
                             target,
-                            isToEnd);
+                            isToEnd));
         }
     }
 
-    /// Returns the elements of a blocking command, which are valid only if it has not failed.
-    public @Nullable PoppedElements popped() {
+    /// Whether the command's elements can return if its client does not receive them.
+    public boolean recordsPops() {
+        return mayBlock && hasLevel6();
+    }
+
+    /// Records what `XREADGROUP` is about to deliver from an existing stream.
+    public void beforeDelivery(byte[] key, StreamValue delivery) {
+        long deadlineMs = Objects.requireNonNull(super.entry(key)).deadlineMs();
+        popped.add(new PoppedElements(key, delivery, false, deadlineMs, version(), null, false));
+    }
+
+    /// Returns the elements of a blocking command; none if it has failed.
+    public List<PoppedElements> popped() {
         return popped;
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.rules;
 
+import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.view.Blob;
 import io.mainstay.keyspace.view.ListValue;
 import io.mainstay.keyspace.view.ReturnableIndex;
@@ -7,6 +8,7 @@ import io.mainstay.keyspace.view.ReturnableIndex.Pop;
 import io.mainstay.keyspace.view.ReturnableIndex.Row;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
+import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.Value;
 import io.mainstay.keyspace.view.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.Weighted;
@@ -84,6 +86,18 @@ public final class ReturnableEditor {
                     }
                     List<ScoredMember> kept = without(set.byRank(), isDeleted);
                     return kept.size() == set.size() ? set : SortedSetValue.of(kept);
+                });
+    }
+
+    /// Keeps entries from returning to a consumer group that has a new position.
+    public void discardDeliveries(byte[] key, Bytes group) {
+        filter(
+                key,
+                value -> {
+                    keys.budget().chargeReads(1);
+                    return value instanceof StreamValue stream && stream.group(group) != null
+                            ? StreamValue.EMPTY
+                            : value;
                 });
     }
 

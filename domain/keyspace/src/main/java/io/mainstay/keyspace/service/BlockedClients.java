@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 
 /// This node's clients that wait in a blocking command. Thread-safe.
 ///
-/// A *woken* waiter's session runs its command again. A pop has a [PopTicket], and is woken when that
-/// stops waiting. `XREAD` is served from the stream as the waking request left it. `XREADGROUP` is woken
-/// when it finds entries that no earlier ticket has reserved. Below format level 6 there are no tickets:
+/// A *woken* waiter's session runs its command again. A pop or `XREADGROUP` has a [PopTicket], and
+/// is woken when that stops waiting. `XREAD` is served from the stream as the waking request left it.
+/// Below format level 6 there are no tickets:
 /// the waiters are tried on the view, oldest first, so that one element wakes one waiter.
 final class BlockedClients {
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(36_500);
@@ -80,7 +80,7 @@ final class BlockedClients {
             this.condition = condition;
             this.ticket = ticket;
             this.keys =
-                    ticket != null && condition.count() == 0
+                    ticket != null
                             ? List.of()
                             : condition.keys().stream()
                                     .map(name -> new Key(database, name))
@@ -167,28 +167,16 @@ final class BlockedClients {
         }
     }
 
-    /// @param remaining the keys as earlier waiters leave them; their tickets already tell that
+    /// @param remaining the keys as earlier waiters leave them
     private static Execution trialOf(
             KeyspaceReplica replica, KeyspaceState view, Keyspace remaining, Waiter waiter) {
-        PopTicket ticket =
-                waiter.ticket == null ? null : view.clients().tickets().find(waiter.ticket);
-        Execution trial =
-                replica.preview(
-                        ticket == null ? remaining : view.keyspace(),
-                        waiter.database,
-                        false,
-                        view.timeMs());
-        trial.setClients(view.clients());
-        if (ticket != null) {
-            trial.setWaitOrder(ticket.request().order());
-        }
-        return trial;
+        return replica.preview(remaining, waiter.database, false, view.timeMs());
     }
 
     private void checkTicket(KeyspaceReplica replica, PopTicket.Id id) {
         if (byTicket.get(id) instanceof Waiter waiter && !waiter.isWoken) {
             PopTicket ticket = replica.view().clients().tickets().find(id);
-            if (ticket == null || ticket.popped() != null) {
+            if (ticket == null || !ticket.isWaiting()) {
                 waiter.isWoken = true;
                 waiter.onChange.run();
             }

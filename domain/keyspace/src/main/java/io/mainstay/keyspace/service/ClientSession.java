@@ -128,7 +128,7 @@ final class ClientSession implements KeyspaceSession {
                                     receiversFor(List.of(spec), invocations));
             operation.mayBlock = spec.has(CommandFlag.BLOCKING);
             operation.isFence = operation.mayBlock;
-            operation.isPop = operation.mayBlock && !spec.family().equals("stream");
+
             operation.needsTicket = operation.mayBlock && !spec.isRead();
             operation.touchesKeys = touchesKeys;
             track(operation, List.of(spec), invocations);

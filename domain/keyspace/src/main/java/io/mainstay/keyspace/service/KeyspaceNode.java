@@ -50,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,6 +78,7 @@ final class KeyspaceNode implements KeyspaceService {
     private final ReadBarrier barrier;
     private final LongAdder expiredKeys = new LongAdder();
     private final Map<DatabaseId, Long> evictedKeys = new ConcurrentHashMap<>();
+    private volatile BooleanSupplier isMonitored = () -> false;
     private volatile @Nullable KeyspaceReplica replica;
     private volatile @Nullable DigestVerifier verifier;
 
@@ -127,6 +129,7 @@ final class KeyspaceNode implements KeyspaceService {
                 new KeyspaceReplica(
                         hosted.group(), hosted.machine(), clock, host::sharedLimitBytes);
         DigestVerifier digests = new DigestVerifier(attached, host);
+        hosted.machine().reportScriptCallsWhile(() -> isMonitored.getAsBoolean());
         hosted.machine()
                 .observe(
                         effects -> {
@@ -478,6 +481,11 @@ final class KeyspaceNode implements KeyspaceService {
     public void serveConnections(
             Function<ConnectionQuery, CompletableFuture<ConnectionQuery.Page>> handler) {
         queries.handler = handler;
+    }
+
+    @Override
+    public void reportScriptCallsWhile(BooleanSupplier condition) {
+        isMonitored = condition;
     }
 
     @Override

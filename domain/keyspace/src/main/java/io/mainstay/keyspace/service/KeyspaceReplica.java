@@ -129,6 +129,9 @@ final class KeyspaceReplica {
                         command.isResp3(),
                         Math.max(view.timeMs(), group.timeMs()));
         execution.setTouchesKeys(touchesKeys);
+        if (machine.reportsScriptCalls()) {
+            execution.collectScriptCalls(Long.MAX_VALUE);
+        }
         if (machine.reportsChangedKeys()) {
             execution.collectChangedKeys();
         }

@@ -47,10 +47,7 @@ final class SessionOperation {
 
     boolean mayBlock;
 
-    /// Whether it is a blocking pop, whose elements return unless the client receives them.
-    boolean isPop;
-
-    /// Whether it is such a pop or `XREADGROUP`, and its ticket once it has one.
+    /// Whether it is a blocking pop or `XREADGROUP`, whose elements return unless the client receives them.
     boolean needsTicket;
 
     long ticket;

@@ -447,10 +447,12 @@ final class SessionPipeline {
     private void reply(CommandOutcome outcome) {
         SessionOperation operation = started.remove();
         release(operation);
-        Reply reply =
-                operation.ticket == 0 ? outcome.reply() : closeTicket(operation, outcome.reply());
+        Reply reply = operation.ticket == 0 ? outcome.reply() : replyForTicket(outcome);
         if (operation.tracker != null && !outcome.scriptReads().isEmpty()) {
             operation.tracker.afterScript(outcome.scriptReads(), node.replica());
+        }
+        if (!isClosed && !outcome.scriptCalls().isEmpty()) {
+            listener.onScriptCalls(outcome.scriptCalls());
         }
         if (operation.kind == Kind.WRITE) {
             onWritten.accept(outcome.version());
@@ -462,7 +464,9 @@ final class SessionPipeline {
         if (outcome.database() >= 0) {
             database = outcome.database();
         }
-        if (!isClosed) {
+        if (operation.ticket != 0) {
+            closeTicket(operation, reply);
+        } else if (!isClosed) {
             operation.done.accept(node.channels.resolve(namespace, reply));
         }
         lastRepliedNumber = operation.number;
@@ -473,22 +477,30 @@ final class SessionPipeline {
         }
     }
 
-    /// Returns the reply for the client. Elements that it does not receive return to their key.
-    private Reply closeTicket(SessionOperation operation, Reply outcome) {
-        long ticket = operation.ticket;
-        if (!operation.isPop) {
-            node.tickets.close(ticket, false);
-            return outcome;
+    private Reply replyForTicket(CommandOutcome outcome) {
+        boolean isClusterError = outcome.reply() instanceof Reply.Failure && outcome.database() < 0;
+        return waiter != null
+                        && waiter.finalReply instanceof Reply ending
+                        && (ending instanceof Reply.Failure || isClusterError)
+                ? ending
+                : outcome.reply();
+    }
+
+    /// Replies to the client. Elements that it does not receive return to their key.
+    private void closeTicket(SessionOperation operation, Reply reply) {
+        if (!isClosed
+                && (reply instanceof Reply.Array
+                        || reply instanceof Reply.Bulk
+                        || reply instanceof Reply.MapOf)) {
+            listener.deliver(
+                    () -> operation.done.accept(reply),
+                    isSent -> node.tickets.close(operation.ticket, isSent));
+            return;
         }
-        Reply reply = outcome;
-        if (waiter != null
-                && waiter.finalReply instanceof Reply ending
-                && (ending instanceof Reply.Failure || outcome instanceof Reply.Failure)) {
-            reply = ending;
+        node.tickets.close(operation.ticket, false);
+        if (!isClosed) {
+            operation.done.accept(reply);
         }
-        node.tickets.close(
-                ticket, !isClosed && (reply instanceof Reply.Array || reply instanceof Reply.Bulk));
-        return reply;
     }
 
     private void release(SessionOperation operation) {

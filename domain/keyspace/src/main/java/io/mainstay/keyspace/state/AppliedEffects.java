@@ -2,10 +2,12 @@ package io.mainstay.keyspace.state;
 
 import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.ScriptCall;
 import io.mainstay.keyspace.command.KeyspaceCommand.Checkpoint;
 import io.mainstay.keyspace.command.KeyspaceCommand.Verification;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.rules.ReplySize;
+import io.mainstay.keyspace.rules.ScriptCallLog;
 import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.PopTicket;
 
@@ -62,6 +64,7 @@ public final class AppliedEffects {
     private final long maxBytes;
     private long eventBytes;
     private long replyBytes;
+    private long scriptCallBytes;
     long expiredKeys;
     private long changeBytes;
     private boolean hasUnknownChanges;
@@ -79,6 +82,7 @@ public final class AppliedEffects {
     AppliedEffects successorInBatch() {
         AppliedEffects next = new AppliedEffects(maxBytes);
         next.replyBytes = replyBytes;
+        next.scriptCallBytes = scriptCallBytes;
         next.replySteps = replySteps;
         return next;
     }
@@ -174,7 +178,15 @@ public final class AppliedEffects {
             return new CommandOutcome(DROPPED, outcome.database(), null);
         }
         replyBytes += bytes;
+        for (ScriptCall call : outcome.scriptCalls()) {
+            scriptCallBytes += ScriptCallLog.bytesOf(call.arguments());
+        }
         return outcome;
+    }
+
+    /// Returns the heap that is left for the commands of monitored scripts.
+    long freeScriptCallBytes() {
+        return maxBytes / 4 - scriptCallBytes;
     }
 
     public List<KeyspaceEvent> events() {

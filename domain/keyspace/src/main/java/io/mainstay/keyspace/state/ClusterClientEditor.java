@@ -6,6 +6,7 @@ import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.rules.family.StreamDeliveries;
 import io.mainstay.keyspace.view.ClusterClients;
 import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.PopTicket;
@@ -13,18 +14,12 @@ import io.mainstay.keyspace.view.PoppedElements;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.SubscriberIndex;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedSet;
-import java.util.Set;
 import java.util.TreeMap;
 
-/// Applies the commands that change [ClusterClients], and serves blocked pops within the command
-/// that makes their key ready. Confined to the apply thread.
+/// Applies the commands that change [ClusterClients]. Confined to the apply thread.
 final class ClusterClientEditor {
     private static final Reply NO_ROOM =
             new Reply.Failure(
@@ -59,7 +54,7 @@ final class ClusterClientEditor {
         return CommandOutcome.of(Reply.of(previous));
     }
 
-    CommandOutcome pop(KeyspaceCommand.Pop command, long order, long maxWaitingBytes) {
+    CommandOutcome pop(KeyspaceCommand.Pop command, long order) {
         PopTicket.Id id = new PopTicket.Id(command.run().id(), command.ticket());
         clients =
                 clients.withRun(
@@ -68,24 +63,21 @@ final class ClusterClientEditor {
                                 command.run().node(), clients.revisionOf(id.run()), false));
         KeyspaceCommand.Execute execute = command.execute();
         PopTicket old = clients.tickets().find(id);
-        if (old != null && old.popped() instanceof PoppedElements served) {
-            put(new PopTicket(id, old.request(), served, true));
-            return replyFor(execute, served);
+        if (old != null && !old.popped().isEmpty()) {
+            put(new PopTicket(id, old.request(), withoutFields(old.popped()), "", true));
+            return replyFor(execute, old.popped());
         }
         remove(id);
+        if (old != null && !old.isWaiting()) {
+            return new CommandOutcome(new Reply.Failure(old.error()), execute.database(), null);
+        }
         Execution execution = machine.begin(execute, command.limitBytes());
-        if (old != null) {
-            execution.setWaitOrder(old.request().order());
-        }
         CommandOutcome outcome = machine.run(execute, execution);
-        if (old != null && outcome.reply() instanceof Reply.Failure) {
-            cancelReservation(old);
-        }
         BlockingWait wait = outcome.blockingWait();
         if (wait == null) {
             // Even if the reply was dropped, so that the node can return the elements.
-            if (execution.popped() != null
-                    && execution.changedVersion() > execution.popped().version()) {
+            List<PoppedElements> popped = withoutFields(execution.popped());
+            if (!popped.isEmpty() && hasRoomFor(popped)) {
                 onPopped(
                         id,
                         new PopTicket.Request(
@@ -95,9 +87,8 @@ final class ClusterClientEditor {
                                 List.of(),
                                 "",
                                 List.of(),
-                                new byte[0],
-                                0),
-                        execution.popped(),
+                                new byte[0]),
+                        popped,
                         true);
             }
             return outcome;
@@ -117,92 +108,51 @@ final class ClusterClientEditor {
                                         List.of(wait.retry()),
                                         wait.type(),
                                         wait.keys().stream().map(Bytes::array).toList(),
-                                        wait.group(),
-                                        wait.count()),
-                                null,
+                                        wait.group()),
+                                List.of(),
+                                "",
                                 false);
-        if (clients.tickets().waits().usedBytes() + waiting.requestBytes() > maxWaitingBytes) {
+        if (clients.tickets().waits().usedBytes() + waiting.requestBytes()
+                > machine.memory().maxClientBytes()) {
             return CommandOutcome.of(NO_ROOM);
         }
         put(waiting);
         return outcome;
     }
 
-    /// Runs the command on a database that has only its elements, and discards that database.
-    private CommandOutcome replyFor(KeyspaceCommand.Execute command, PoppedElements served) {
+    private CommandOutcome replyFor(KeyspaceCommand.Execute command, List<PoppedElements> popped) {
         Execution scratch =
                 machine.beginMaintenance(new DatabaseId(command.namespace(), command.database()));
         scratch.setResp3(command.isResp3());
+        PoppedElements served = popped.getFirst();
+        if (served.elements() instanceof StreamValue) {
+            return CommandOutcome.of(StreamDeliveries.reply(scratch, popped));
+        }
+        // Runs the command on a database that has only its elements, and discards that database.
         scratch.flush(command.database());
         scratch.put(served.key(), served.elements(), KeyEntry.NO_DEADLINE);
         return CommandOutcome.of(CommandOutcome.run(command, scratch).reply());
     }
 
-    /// Serves the waiters of the keys that the events make ready, and then those of the lists that these fill.
+    /// Serves the waiters of the keys that the events make ready.
     void serve(List<KeyspaceEvent> events) {
-        if (clients.tickets().waits().isEmpty() || events.isEmpty()) {
-            return;
-        }
-        SequencedSet<KeyspaceEvent> pending = new LinkedHashSet<>();
-        addReadiness(events, pending);
-        while (!pending.isEmpty()) {
-            switch (pending.removeFirst()) {
-                case KeyspaceEvent.KeyReady(String namespace, int database, Bytes key) ->
-                        serve(new DatabaseId(namespace, database), key.array(), pending);
-                case KeyspaceEvent.DatabaseReplaced(String namespace, int database) ->
-                        clients.tickets()
-                                .waitsIn(namespace, database)
-                                .forEach(
-                                        wait ->
-                                                serve(
-                                                        new DatabaseId(namespace, database),
-                                                        wait.key(),
-                                                        pending));
-                case KeyspaceEvent.Message _ -> {}
-            }
+        if (!clients.tickets().waits().isEmpty() && !events.isEmpty()) {
+            new WaiterDispatcher(machine, this).dispatch(events);
         }
     }
 
-    /// Keeps only keys with waiters, which bounds the set.
-    private void addReadiness(List<KeyspaceEvent> events, Set<KeyspaceEvent> pending) {
-        for (KeyspaceEvent event : events) {
-            if (event instanceof KeyspaceEvent.DatabaseReplaced
-                    || (event instanceof KeyspaceEvent.KeyReady ready
-                            && firstWaiter(
-                                            new DatabaseId(ready.namespace(), ready.database()),
-                                            ready.key().array())
-                                    != null)) {
-                pending.add(event);
-            }
-        }
+    /// Whether a ticket may hold these elements. Unlike popped ones, stream entries are copies.
+    boolean hasRoomFor(List<PoppedElements> popped) {
+        return !(popped.getFirst().elements() instanceof StreamValue)
+                || clients.tickets().servedBytes()
+                                + popped.stream()
+                                        .mapToLong(each -> each.elements().usedBytes())
+                                        .sum()
+                        <= machine.memory().maxClientBytes() / 2;
     }
 
-    private @Nullable PopTicket firstWaiter(DatabaseId database, byte[] key) {
-        KeyEntry entry = machine.liveEntry(database, key);
-        return entry == null || entry.value() instanceof StreamValue
-                ? null
-                : clients.tickets()
-                        .firstWaiter(
-                                database.namespace(),
-                                database.number(),
-                                key,
-                                entry.value().typeName());
-    }
-
-    private void serve(DatabaseId database, byte[] key, Set<KeyspaceEvent> pending) {
-        while (firstWaiter(database, key) instanceof PopTicket ticket) {
-            Execution execution = machine.beginForClient(database);
-            Reply reply = execution.execute(ticket.request().command().toArray(byte[][]::new));
-            if (reply instanceof Reply.Failure || execution.popped() == null) {
-                // Its node runs the command again, and gets the error.
-                remove(ticket.id());
-            } else {
-                machine.commit(execution);
-                onPopped(ticket.id(), ticket.request(), execution.popped(), false);
-                addReadiness(execution.events(), pending);
-            }
-            machine.onWoken(ticket.id());
-        }
+    private static List<PoppedElements> withoutFields(List<PoppedElements> popped) {
+        return popped.stream().map(PoppedElements::withoutFields).toList();
     }
 
     void release(KeyspaceCommand.ReleaseTickets command) {
@@ -245,12 +195,13 @@ final class ClusterClientEditor {
     private void abandon(List<PopTicket> tickets) {
         TreeMap<Long, Returned> byVersion = new TreeMap<>();
         for (PopTicket ticket : tickets) {
-            if (clients.returnable().remainderOf(ticket, machine.nowMs())
-                    instanceof PoppedElements remainder) {
-                byVersion.put(remainder.version(), new Returned(databaseOf(ticket), remainder));
+            for (PoppedElements popped : ticket.popped()) {
+                if (clients.returnable().remainderOf(ticket.request(), popped, machine.nowMs())
+                        instanceof PoppedElements remainder) {
+                    byVersion.put(remainder.version(), new Returned(databaseOf(ticket), remainder));
+                }
             }
             remove(ticket.id());
-            cancelReservation(ticket);
         }
         List<KeyspaceEvent> events = new ArrayList<>();
         for (Returned returned : byVersion.descendingMap().values()) {
@@ -262,34 +213,31 @@ final class ClusterClientEditor {
         serve(events);
     }
 
-    /// Lets the nodes wake the consumers behind a ticket that has not read its entries.
-    private void cancelReservation(PopTicket ticket) {
-        if (ticket.request().readsStreams()) {
-            Execution execution = machine.beginMaintenance(databaseOf(ticket));
-            ticket.request().keys().forEach(execution::signalReady);
-            machine.commit(execution);
-        }
-    }
-
     private static DatabaseId databaseOf(PopTicket ticket) {
         return new DatabaseId(ticket.request().namespace(), ticket.request().database());
     }
 
-    private void onPopped(
-            PopTicket.Id id, PopTicket.Request request, PoppedElements popped, boolean isClaimed) {
-        put(new PopTicket(id, request, popped, isClaimed));
-        clients = clients.with(clients.returnable().with(request, popped, machine.nowMs()));
+    void onPopped(
+            PopTicket.Id id,
+            PopTicket.Request request,
+            List<PoppedElements> popped,
+            boolean isClaimed) {
+        put(new PopTicket(id, request, popped, "", isClaimed));
+        for (PoppedElements each : isClaimed ? popped : withoutFields(popped)) {
+            clients = clients.with(clients.returnable().with(request, each, machine.nowMs()));
+        }
     }
 
-    private void put(PopTicket ticket) {
+    void put(PopTicket ticket) {
         clients = clients.with(clients.tickets().with(ticket));
     }
 
-    private void remove(PopTicket.Id id) {
+    void remove(PopTicket.Id id) {
         if (clients.tickets().find(id) instanceof PopTicket ticket) {
-            clients =
-                    clients.with(clients.tickets().without(id))
-                            .with(clients.returnable().without(ticket));
+            clients = clients.with(clients.tickets().without(id));
+            for (PoppedElements popped : ticket.popped()) {
+                clients = clients.with(clients.returnable().without(ticket.request(), popped));
+            }
         }
     }
 }

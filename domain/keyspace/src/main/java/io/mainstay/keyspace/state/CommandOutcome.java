@@ -2,6 +2,7 @@ package io.mainstay.keyspace.state;
 
 import io.mainstay.keyspace.api.BlockingWait;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.ScriptCall;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
 import io.mainstay.keyspace.command.KeyspaceCommand.Invocation;
 import io.mainstay.keyspace.command.KeyspaceCommand.WatchedKey;
@@ -21,9 +22,10 @@ public record CommandOutcome(
         int database,
         @Nullable BlockingWait blockingWait,
         long version,
-        List<Execution.ScriptRead> scriptReads) {
+        List<Execution.ScriptRead> scriptReads,
+        List<ScriptCall> scriptCalls) {
     public CommandOutcome(Reply reply, int database, @Nullable BlockingWait blockingWait) {
-        this(reply, database, blockingWait, 0, List.of());
+        this(reply, database, blockingWait, 0, List.of(), List.of());
     }
 
     public static CommandOutcome of(Reply reply) {
@@ -41,7 +43,8 @@ public record CommandOutcome(
                     execution.database(),
                     execution.blockingWait(),
                     execution.changedVersion(),
-                    execution.scriptReads());
+                    execution.scriptReads(),
+                    execution.scriptCalls());
         }
         for (WatchedKey watched : command.watched()) {
             if (execution.isModifiedSince(watched.database(), watched.key(), watched.version())) {
@@ -56,6 +59,7 @@ public record CommandOutcome(
                 execution.database(),
                 null,
                 execution.changedVersion(),
-                execution.scriptReads());
+                execution.scriptReads(),
+                execution.scriptCalls());
     }
 }

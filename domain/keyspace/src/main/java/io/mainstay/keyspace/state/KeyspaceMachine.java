@@ -57,6 +57,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     private final ClusterClientEditor editor = new ClusterClientEditor(this);
     private volatile boolean reportsChangedKeys;
     private volatile boolean reportsStreams;
+    private volatile BooleanSupplier isMonitored = () -> false;
     private final long maxEffectBytes;
     private AppliedEffects effects;
     private long publishedOffset = -1;
@@ -94,6 +95,15 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     public boolean reportsChangedKeys() {
         return reportsChangedKeys;
+    }
+
+    /// Makes outcomes list the commands of scripts while the condition holds. Any thread.
+    public void reportScriptCallsWhile(BooleanSupplier condition) {
+        isMonitored = condition;
+    }
+
+    public boolean reportsScriptCalls() {
+        return isMonitored.getAsBoolean();
     }
 
     /// Makes effects include the changed streams from now on. Any thread.
@@ -134,8 +144,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             }
             case KeyspaceCommand.SetMaster(int node) ->
                     editor.clients = editor.clients.withMaster(node);
-            case KeyspaceCommand.Pop pop ->
-                    outcome = editor.pop(pop, sequence, memory.maxClientBytes());
+            case KeyspaceCommand.Pop pop -> outcome = editor.pop(pop, sequence);
             case KeyspaceCommand.ReleaseTickets release -> editor.release(release);
             case KeyspaceCommand.SetSubscribers subscribers ->
                     outcome = editor.setSubscribers(subscribers);
@@ -229,6 +238,9 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     }
 
     CommandOutcome run(Execute command, Execution execution) {
+        if (reportsScriptCalls()) {
+            execution.collectScriptCalls(effects.freeScriptCallBytes());
+        }
         CommandOutcome outcome = CommandOutcome.run(command, execution);
         for (Execution.UsedKey used : execution.usedKeys()) {
             execution.select(used.database());
@@ -260,6 +272,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
                 effects.evictedKeys().merge(database, 1L, Long::sum);
             }
             commit(execution);
+            editor.serve(execution.events());
         }
     }
 
@@ -277,6 +290,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             Execution execution = beginMaintenance(database);
             execution.expireDue(Math.ceilDiv(maxKeys, due.size()));
             commit(execution);
+            editor.serve(execution.events());
         }
     }
 
@@ -297,15 +311,15 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     }
 
     Execution beginMaintenance(DatabaseId database) {
-        return begin(database, new Budget(Long.MAX_VALUE));
+        return begin(database, Long.MAX_VALUE, new Budget(Long.MAX_VALUE));
     }
 
-    /// Starts a blocked client's command, which the memory limit admitted when it blocked.
-    Execution beginForClient(DatabaseId database) {
-        return begin(database, Budget.forHeap(memory.smallestHeapBytes()));
+    /// Starts a blocked client's command.
+    Execution beginForClient(DatabaseId database, long maxBytes) {
+        return begin(database, maxBytes, Budget.forHeap(memory.smallestHeapBytes()));
     }
 
-    private Execution begin(DatabaseId database, Budget budget) {
+    private Execution begin(DatabaseId database, long maxBytes, Budget budget) {
         return configure(
                 new Execution(
                         keyspace,
@@ -314,12 +328,16 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
                         false,
                         nowMs,
                         0,
-                        Long.MAX_VALUE,
+                        maxBytes,
                         budget));
     }
 
     @Nullable KeyEntry liveEntry(DatabaseId database, byte[] key) {
         return database.liveEntry(keyspace, key, nowMs);
+    }
+
+    MemorySettings memory() {
+        return memory;
     }
 
     long nowMs() {

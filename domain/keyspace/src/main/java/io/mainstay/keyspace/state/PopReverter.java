@@ -3,6 +3,7 @@ package io.mainstay.keyspace.state;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.rules.family.StreamDeliveries;
 import io.mainstay.keyspace.view.Blob;
 import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.ListValue;
@@ -10,6 +11,7 @@ import io.mainstay.keyspace.view.PoppedElements;
 import io.mainstay.keyspace.view.ReturnableIndex;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
+import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.collection.CountedTree;
 
 /// Returns popped elements to their key, because no client has received them. They are dropped if
@@ -18,6 +20,10 @@ final class PopReverter {
     private PopReverter() {}
 
     static void revert(Execution execution, PoppedElements popped) {
+        if (popped.elements() instanceof StreamValue delivery) {
+            StreamDeliveries.revert(execution, popped.key(), delivery);
+            return;
+        }
         KeyEntry entry = execution.entry(popped.key());
         if ((entry != null && !entry.value().typeName().equals(popped.elements().typeName()))
                 || !takeFromTarget(execution, popped)) {

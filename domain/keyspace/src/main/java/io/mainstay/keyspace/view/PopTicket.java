@@ -4,15 +4,14 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 import io.mainstay.keyspace.view.collection.Weighted;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The replicated state of one blocking pop.
+/// The replicated state of one blocking pop or `XREADGROUP`.
 ///
 /// ```
 /// waiting ── a push ──► served ── its node claims the elements ──► claimed ──► released
@@ -20,11 +19,10 @@ import java.util.function.Consumer;
 /// A client receives only claimed elements, so those of any other ticket can safely return to their
 /// key. A pop that finds elements at once starts as claimed.
 ///
-/// The ticket of a blocked `XREADGROUP` only waits. It reserves a number of its consumer group's
-/// entries until its node reads them, so that none is assigned to the client of a failed node.
-///
-/// @param popped null while the ticket waits
-public record PopTicket(Id id, Request request, @Nullable PoppedElements popped, boolean isClaimed)
+/// @param popped empty while the ticket waits. Only `XREADGROUP` takes from several keys
+/// @param error the reply, if the command failed when it was served; otherwise empty
+public record PopTicket(
+        Id id, Request request, List<PoppedElements> popped, String error, boolean isClaimed)
         implements Weighted {
     private static final FieldCodec<Request> REQUEST = FieldCodec.of(Request.class);
 
@@ -40,7 +38,6 @@ public record PopTicket(Id id, Request request, @Nullable PoppedElements popped,
     /// @param order its place among all waiters
     /// @param type that of the values which it waits for
     /// @param group the consumer group, if it waits for streams
-    /// @param count the entries that it reserves in each stream; 0 for a pop
     @Encoded
     public record Request(
             long order,
@@ -49,11 +46,10 @@ public record PopTicket(Id id, Request request, @Nullable PoppedElements popped,
             List<byte[]> command,
             String type,
             List<byte[]> keys,
-            byte[] group,
-            long count) {
-        public boolean readsStreams() {
-            return count > 0;
-        }
+            byte[] group) {}
+
+    public boolean isWaiting() {
+        return popped.isEmpty() && error.isEmpty();
     }
 
     /// Returns the heap without that of the elements.
@@ -67,23 +63,26 @@ public record PopTicket(Id id, Request request, @Nullable PoppedElements popped,
 
     @Override
     public long usedBytes() {
-        return requestBytes() + (popped == null ? 0 : popped.elements().usedBytes());
+        long bytes = requestBytes() + error.length();
+        for (PoppedElements each : popped) {
+            bytes += each.elements().usedBytes();
+        }
+        return bytes;
     }
 
     void write(FieldWriter out, Consumer<FieldWriter> drain) {
         REQUEST.write(out.number(id.run).number(id.number), request);
-        out.flag(popped != null);
-        if (popped != null) {
-            popped.write(out, drain);
-        }
-        drain.accept(out.flag(isClaimed));
+        out.number(popped.size());
+        popped.forEach(each -> each.write(out, drain));
+        drain.accept(out.bytes(Bytes.latin1(error)).flag(isClaimed));
     }
 
     static PopTicket read(FieldReader in, KeyHasher hasher) {
         return new PopTicket(
                 new Id(in.number(), in.number()),
                 REQUEST.read(in),
-                in.flag() ? PoppedElements.read(in, hasher) : null,
+                in.list(() -> PoppedElements.read(in, hasher)),
+                Bytes.latin1(in.bytes()),
                 in.flag());
     }
 }

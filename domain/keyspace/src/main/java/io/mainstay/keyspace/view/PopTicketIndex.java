@@ -6,9 +6,7 @@ import io.mainstay.keyspace.view.collection.Weighted;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// All [PopTicket]s by id, and the waiting ones by key in the order in which they blocked. Immutable.
 public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> waits) {
@@ -63,20 +61,22 @@ public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> wait
                 : null;
     }
 
-    /// Returns the blocked consumers of a stream's consumer group that precede `order`, oldest first.
-    public Iterator<PopTicket> consumersBefore(
-            String namespace, int database, byte[] key, byte[] group, long order) {
-        int from =
+    /// Returns the oldest blocked consumer of a stream's first consumer group that has one.
+    ///
+    /// @param fromGroup groups with a lower name are skipped
+    public @Nullable PopTicket firstConsumer(
+            String namespace, int database, byte[] key, byte[] fromGroup) {
+        int at =
                 waits.countWhile(
-                        wait -> wait.orderTo(namespace, database, key, "stream", group) < 0);
-        int to =
-                waits.countWhile(
-                        wait -> {
-                            int place = wait.orderTo(namespace, database, key, "stream", group);
-                            return place < 0
-                                    || (place == 0 && wait.ticket.request().order() < order);
-                        });
-        return IntStream.range(from, to).mapToObj(at -> waits.get(at).ticket).iterator();
+                        wait -> wait.orderTo(namespace, database, key, "stream", fromGroup) < 0);
+        return at < waits.size() && waits.get(at).orderTo(namespace, database, key, "stream") == 0
+                ? waits.get(at).ticket
+                : null;
+    }
+
+    /// Returns the heap of the tickets that have stopped waiting.
+    public long servedBytes() {
+        return byId.usedBytes() - waits.usedBytes();
     }
 
     public List<Wait> waitsIn(String namespace, int database) {
@@ -88,7 +88,7 @@ public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> wait
     /// Adds the ticket, or replaces the one with its id.
     public PopTicketIndex with(PopTicket ticket) {
         CountedTree<Wait> changed = waitsWithout(ticket.id());
-        if (ticket.popped() == null) {
+        if (ticket.isWaiting()) {
             long share = ticket.requestBytes() / ticket.request().keys().size();
             for (byte[] key : ticket.request().keys()) {
                 changed =
@@ -108,7 +108,7 @@ public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> wait
 
     private CountedTree<Wait> waitsWithout(PopTicket.Id id) {
         CountedTree<Wait> rest = waits;
-        if (find(id) instanceof PopTicket old && old.popped() == null) {
+        if (find(id) instanceof PopTicket old && old.isWaiting()) {
             for (byte[] key : old.request().keys()) {
                 rest = rest.remove(wait -> wait.orderTo(key, old.request()));
             }

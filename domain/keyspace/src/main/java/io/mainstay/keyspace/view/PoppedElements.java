@@ -2,15 +2,18 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.keyspace.view.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// The elements that a blocking command has taken from a key, and how to return them.
 ///
-/// @param elements a list or a sorted set
+/// @param elements a list, a sorted set, or a stream with the one consumer group that has read them
 /// @param deadlineMs that of the key, which the pop may have removed
 /// @param version that of the keyspace before the pop
 /// @param target the list to which `BLMOVE` has added the element
@@ -22,6 +25,25 @@ public record PoppedElements(
         long version,
         byte @Nullable [] target,
         boolean isToEnd) {
+    private static final byte[][] NO_FIELDS = {};
+
+    /// Drops the fields of stream entries. A stream keeps its entries, so their IDs suffice to return them.
+    public PoppedElements withoutFields() {
+        if (!(elements instanceof StreamValue stream)) {
+            return this;
+        }
+        List<StreamEntry> ids = new ArrayList<>(stream.size());
+        stream.entries().forEach(entry -> ids.add(StreamEntry.of(entry.id(), NO_FIELDS)));
+        return with(
+                new StreamValue(
+                        CountedTree.of(ids),
+                        stream.lastId(),
+                        stream.maxDeletedId(),
+                        stream.entriesAdded(),
+                        stream.groups()),
+                deadlineMs);
+    }
+
     PoppedElements with(Value remainder, long currentDeadlineMs) {
         return new PoppedElements(
                 key, remainder, isFromEnd, currentDeadlineMs, version, target, isToEnd);

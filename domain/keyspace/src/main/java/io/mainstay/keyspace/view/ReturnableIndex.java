@@ -19,7 +19,7 @@ public record ReturnableIndex(CountedTree<Row> rows) {
     public static final ReturnableIndex EMPTY = new ReturnableIndex(CountedTree.empty());
 
     /// @param version that of its [PoppedElements]
-    /// @param elements a list or a sorted set, not empty
+    /// @param elements not empty
     public record Pop(long version, Value elements) implements Weighted {
         @Override
         public long usedBytes() {
@@ -97,9 +97,9 @@ public record ReturnableIndex(CountedTree<Row> rows) {
     }
 
     /// Returns a ticket's elements that no command has deleted, or null if none is left.
-    public @Nullable PoppedElements remainderOf(PopTicket ticket, long timeMs) {
-        return ticket.popped() instanceof PoppedElements popped
-                        && rowOf(ticket.request(), popped) instanceof Row row
+    public @Nullable PoppedElements remainderOf(
+            PopTicket.Request request, PoppedElements popped, long timeMs) {
+        return rowOf(request, popped) instanceof Row row
                         && !row.isExpired(timeMs)
                         && row.pops.find(each -> Long.compare(each.version, popped.version()))
                                 instanceof Pop pop
@@ -107,9 +107,8 @@ public record ReturnableIndex(CountedTree<Row> rows) {
                 : null;
     }
 
-    public ReturnableIndex without(PopTicket ticket) {
-        return ticket.popped() instanceof PoppedElements popped
-                        && rowOf(ticket.request(), popped) instanceof Row row
+    public ReturnableIndex without(PopTicket.Request request, PoppedElements popped) {
+        return rowOf(request, popped) instanceof Row row
                 ? with(
                         row.withPops(
                                 row.pops.remove(

@@ -13,12 +13,15 @@ import java.util.Objects;
 /// @param entriesRead the number of entries ever added up to `lastDeliveredId`, or [#UNKNOWN]
 /// @param pending sorted by ID
 /// @param consumers sorted by name
+/// @param returned the pending entries that no client has received, sorted. The group delivers them
+///     before new ones
 public record StreamGroup(
         Bytes name,
         StreamId lastDeliveredId,
         long entriesRead,
         CountedTree<Pending> pending,
-        CountedTree<Consumer> consumers)
+        CountedTree<Consumer> consumers,
+        CountedTree<StreamId> returned)
         implements Weighted {
 
     public static final long UNKNOWN = -1;
@@ -54,11 +57,36 @@ public record StreamGroup(
 
     public static StreamGroup empty(Bytes name, StreamId lastDeliveredId, long entriesRead) {
         return new StreamGroup(
-                name, lastDeliveredId, entriesRead, CountedTree.empty(), CountedTree.empty());
+                name,
+                lastDeliveredId,
+                entriesRead,
+                CountedTree.empty(),
+                CountedTree.empty(),
+                CountedTree.empty());
     }
 
     public StreamGroup withPosition(StreamId id, long read) {
-        return new StreamGroup(name, id, read, pending, consumers);
+        return new StreamGroup(name, id, read, pending, consumers, returned);
+    }
+
+    public StreamGroup withReturned(CountedTree<StreamId> ids) {
+        return new StreamGroup(name, lastDeliveredId, entriesRead, pending, consumers, ids);
+    }
+
+    /// Marks an entry as never received. It is pending until its next delivery, so that a claim finds it too.
+    public StreamGroup withReturned(StreamId id, Bytes ownerName, long deliveredMs) {
+        return withPending(id, ownerName, deliveredMs, 0)
+                .withReturned(returned.put(other -> other.compareTo(id), id));
+    }
+
+    public boolean isReturned(StreamId id) {
+        return !returned.isEmpty() && returned.find(other -> other.compareTo(id)) != null;
+    }
+
+    private StreamGroup withoutReturned(StreamId id) {
+        return returned.isEmpty()
+                ? this
+                : withReturned(returned.remove(other -> other.compareTo(id)));
     }
 
     public @Nullable Consumer consumer(Bytes consumerName) {
@@ -72,10 +100,12 @@ public record StreamGroup(
     /// Removes a consumer and its pending entries.
     public StreamGroup withoutConsumer(Consumer consumer) {
         CountedTree<Pending> rest = pending;
+        StreamGroup group = this;
         for (StreamId id : consumer.pending) {
             rest = rest.remove(entry -> entry.id.compareTo(id));
+            group = group.withoutReturned(id);
         }
-        return with(rest, consumers.remove(other -> other.name.compareTo(consumer.name)));
+        return group.with(rest, consumers.remove(other -> other.name.compareTo(consumer.name)));
     }
 
     public int countPendingBefore(StreamId id) {
@@ -92,7 +122,7 @@ public record StreamGroup(
         StreamGroup rest = withoutPending(id);
         Consumer owner = Objects.requireNonNull(rest.consumer(ownerName));
         Pending entry = new Pending(id, owner.name, deliveredMs, deliveries);
-        return with(rest.pending.put(other -> other.id.compareTo(id), entry), rest.consumers)
+        return rest.with(rest.pending.put(other -> other.id.compareTo(id), entry), rest.consumers)
                 .withConsumer(
                         owner.withPending(owner.pending.put(other -> other.compareTo(id), id)));
     }
@@ -103,17 +133,23 @@ public record StreamGroup(
             return this;
         }
         Consumer owner = Objects.requireNonNull(consumer(entry.owner));
-        return with(pending.remove(other -> other.id.compareTo(id)), consumers)
+        return withoutReturned(id)
+                .with(pending.remove(other -> other.id.compareTo(id)), consumers)
                 .withConsumer(
                         owner.withPending(owner.pending.remove(other -> other.compareTo(id))));
     }
 
     private StreamGroup with(CountedTree<Pending> newPending, CountedTree<Consumer> newConsumers) {
-        return new StreamGroup(name, lastDeliveredId, entriesRead, newPending, newConsumers);
+        return new StreamGroup(
+                name, lastDeliveredId, entriesRead, newPending, newConsumers, returned);
     }
 
     @Override
     public long usedBytes() {
-        return 212L + name.array().length + pending.usedBytes() + consumers.usedBytes();
+        return 212L
+                + name.array().length
+                + pending.usedBytes()
+                + consumers.usedBytes()
+                + returned.usedBytes();
     }
 }

@@ -83,6 +83,10 @@ public record StreamValue(
                 groups.remove(group -> group.name().compareTo(name)));
     }
 
+    public boolean hasUndelivered(StreamGroup group) {
+        return !group.returned().isEmpty() || countThrough(group.lastDeliveredId()) < size();
+    }
+
     /// Returns whether a group's `entriesRead` is known, and XDEL has left no gap ahead of it.
     public boolean isCounterValid(StreamGroup group) {
 

@@ -38,6 +38,9 @@ final class ValueCodec {
     private static final int SORTED_SET = 5;
     private static final int STREAM = 6;
 
+    /// The deliveries of a [returned][StreamGroup#returned] entry, from format level 6.
+    private static final long RETURNED = -1;
+
     private ValueCodec() {}
 
     static void write(Value value, FieldWriter out, Consumer<FieldWriter> drain) {
@@ -162,7 +165,7 @@ final class ValueCodec {
                 drain.accept(
                         writeId(id, out)
                                 .number(pending.deliveredMs())
-                                .number(pending.deliveries()));
+                                .number(group.isReturned(id) ? RETURNED : pending.deliveries()));
             }
         }
     }
@@ -176,7 +179,13 @@ final class ValueCodec {
                             new StreamGroup.Consumer(
                                     name, in.number(), in.number(), CountedTree.empty()));
             for (int left = in.count(1); left > 0; left--) {
-                group = group.withPending(readId(in), name, in.number(), in.number());
+                StreamId id = readId(in);
+                long deliveredMs = in.number();
+                long deliveries = in.number();
+                group =
+                        deliveries == RETURNED
+                                ? group.withReturned(id, name, deliveredMs)
+                                : group.withPending(id, name, deliveredMs, deliveries);
             }
         }
         return group;

@@ -89,6 +89,7 @@ final class KeyspaceWorkload implements SimWorkload {
         Node earlier = nodes.put(host.node(), new Node(host));
         if (earlier != null) {
             tasks.onDied(earlier.service);
+            consumerGroup.onDied(earlier.service);
             earlier.connections.forEach(SessionConnection::onNodeDied);
         }
     }
@@ -265,7 +266,7 @@ final class KeyspaceWorkload implements SimWorkload {
                 tasks.step(host, service, new SessionConnection(this).session);
             }
             if (!isWindingDown() && host.random().nextInt(12) == 0) {
-                consumerGroup.step(host, new SessionConnection(this).session);
+                consumerGroup.step(host, service, new SessionConnection(this).session);
             }
             for (SessionConnection connection : connections) {
                 if (connection.onDeath == null && !isWindingDown()) {

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Blocked pops and subscribers of several nodes. Each command runs on a machine restored from a snapshot.
 class ClusterClientEditorTest {
@@ -31,7 +33,7 @@ class ClusterClientEditorTest {
     }
 
     private Object apply(KeyspaceCommand command) {
-        ByteBuffer snapshot = ByteBuffer.allocate(1 << 16);
+        ByteBuffer snapshot = ByteBuffer.allocate(1 << 19);
         machine.snapshot(snapshot::put);
         machine.restore(machine.writtenVersion(), snapshot.flip());
         return PlainCommands.valueOf(machine.apply(++offset, timeMs, command).reply().reply());
@@ -170,28 +172,91 @@ class ClusterClientEditorTest {
         assertThat(call("PEXPIRETIME k")).isEqualTo(5_000L);
     }
 
-    @Test
-    void blockedConsumersOfAGroupReserveEntriesInOrder() {
-        call("XGROUP CREATE s g 0 MKSTREAM");
-        call("XGROUP CREATE s other 0");
-        String first = "XREADGROUP GROUP g first BLOCK 0 COUNT 1 STREAMS s >";
-        String second = "XREADGROUP GROUP g second BLOCK 0 COUNT 2 STREAMS s >";
-        String late = "XREADGROUP GROUP g late STREAMS s >";
-        pop(3, 1, first);
-        pop(2, 1, second);
-        call("XADD s 1 f v");
-        assertThat(call(late)).isNull();
-        assertThat(pop(2, 1, second)).isNull();
-        assertThat(call("XREADGROUP GROUP other c STREAMS s >")).asString().contains("1-0");
-        assertThat(pop(3, 1, first)).asString().contains("1-0");
+    private static String read(String consumer) {
+        return "XREADGROUP GROUP g " + consumer + " BLOCK 0 STREAMS s >";
+    }
 
+    private static String idsIn(Object reply) {
+        return Pattern.compile("(\\d+)-0")
+                .matcher(String.valueOf(reply))
+                .results()
+                .map(id -> id.group(1))
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void blockedConsumersGetTheEntriesOfTheWriteThatWakesThem() {
+        call("XGROUP CREATE s g 0 MKSTREAM");
+        pop(3, 1, read("first"));
+        pop(2, 1, read("second"));
+        for (int id = 1; id <= 3; id++) {
+            call("XADD s MAXLEN 1 " + id + " field value");
+        }
+        assertThat(idsIn(call(read("late")))).isEqualTo("3");
+        assertThat(pop(2, 1, read("second"))).hasToString("[[s, [[2-0, [field, value]]]]]");
+        assertThat(idsIn(pop(3, 1, read("first")))).isEqualTo("1");
+    }
+
+    @Test
+    void lastDeliveriesToAFailedNodeAreUndone() {
+        call("XGROUP CREATE s g 0 MKSTREAM");
+        pop(2, 1, read("first"));
+        pop(2, 2, read("second NOACK"));
+        call("XADD s 1 f v");
         call("XADD s 2 f v");
-        call("XADD s 3 f v");
-        call("XADD s 4 f v");
-        assertThat(call(late)).asString().contains("2-0").doesNotContain("3-0");
         apply(new KeyspaceCommand.DropClients(2, true));
-        assertThat(call(late)).asString().contains("3-0", "4-0");
-        assertThat(call("XPENDING s g - + 10 second")).isEqualTo(List.of());
+        assertThat(wordsOf("XINFO GROUPS s"))
+                .contains("pending, 0", "last-delivered-id, 0-0", "lag, 2");
+        assertThat(idsIn(call(read("late")))).isEqualTo("1 2");
+        assertThat(machine.frozenState().clients().usedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dead, PING, 1 3",
+        "dead NOACK, PING, 1 3",
+        "dead, XACK s g 1, 3",
+        "dead, XDEL s 1, 3",
+        "dead, XAUTOCLAIM s g live 0 0, 3",
+        "dead, XREADGROUP GROUP g dead STREAMS s 0, 3",
+        "dead, XGROUP DELCONSUMER s g dead, 3",
+        "dead NOACK, XGROUP SETID s g $, 3",
+        "dead, XGROUP SETID s g 0, 1 2 3",
+        "dead, XGROUP CREATE s other 0, 1 3"
+    })
+    void earlierDeliveryReturnsUnlessAClientHasTakenIt(
+            String consumer, String command, String expected) {
+        for (boolean returnsFirst : List.of(true, false)) {
+            call("DEL s");
+            call("XGROUP CREATE s g 0 MKSTREAM");
+            pop(2, 1, read(consumer));
+            call("XADD s 1 f v");
+            call("XADD s 2 f v");
+            assertThat(idsIn(call(read("live")))).isEqualTo("2");
+            if (returnsFirst) {
+                abandon(2, 1);
+            }
+            call(command);
+            abandon(2, 1);
+            call("XADD s 3 f v");
+            assertThat(idsIn(call(read("live")))).isEqualTo(expected);
+            assertThat(call(read("live"))).isNull();
+        }
+    }
+
+    @Test
+    void entryForManyGroupsIsNotCopiedBeyondTheLimit() {
+        String read = "XREADGROUP GROUP %d c BLOCK 0 STREAMS s >";
+        for (int group = 1; group <= 40; group++) {
+            call("XGROUP CREATE s " + group + " 0 MKSTREAM");
+            pop(2, group, read.formatted(group));
+        }
+        call("XADD s 1 f " + "v".repeat(50_000));
+        assertThat(machine.frozenState().clients().usedBytes())
+                .isLessThan(machine.memory().maxClientBytes());
+        for (int group = 1; group <= 40; group++) {
+            assertThat(idsIn(pop(2, group, read.formatted(group)))).isEqualTo("1");
+        }
     }
 
     @Test

@@ -13,9 +13,11 @@ import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.ScriptCall;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,9 @@ final class CommandDispatcher {
 
     /// The open transaction's commands, which monitors see only if it runs.
     private final List<byte[][]> unmonitored = new ArrayList<>(0);
+
+    /// The commands of the scripts whose reply is next.
+    private final ArrayDeque<ScriptCall> scriptCalls = new ArrayDeque<>(0);
 
     private int unmonitoredDatabase;
     private int pendingCalls;
@@ -256,6 +261,7 @@ final class CommandDispatcher {
             return;
         }
         if (route.name.equals("exec") && reply instanceof Reply.Array) {
+            int scripts = 0;
             for (byte[][] queued : unmonitored) {
                 if (queued.length == 2
                         && Replies.keyword(queued[0]).equals("select")
@@ -265,12 +271,27 @@ final class CommandDispatcher {
                     unmonitoredDatabase = number.intValue();
                 }
                 head.monitors().onCommand(connection, unmonitoredDatabase, queued);
+                if (RedisCommands.find(queued) instanceof CommandSpec spec
+                        && spec.family().equals("scripting")) {
+                    monitorScriptsThrough(scripts++);
+                }
             }
         }
         unmonitored.clear();
         unmonitoredDatabase = connection.database();
         isInTransaction = route.name.equals("multi");
         head.monitors().onCommand(connection, unmonitoredDatabase, args);
+        monitorScriptsThrough(Integer.MAX_VALUE);
+    }
+
+    void onScriptCalls(List<ScriptCall> calls) {
+        scriptCalls.addAll(calls);
+    }
+
+    private void monitorScriptsThrough(int script) {
+        while (!scriptCalls.isEmpty() && scriptCalls.getFirst().script() <= script) {
+            head.monitors().onScriptCall(connection, scriptCalls.remove());
+        }
     }
 
     void finishDeferred(@Nullable Reply reply) {

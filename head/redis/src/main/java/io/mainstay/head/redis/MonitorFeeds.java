@@ -3,6 +3,7 @@ package io.mainstay.head.redis;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.ConnectionQuery;
+import io.mainstay.keyspace.api.ScriptCall;
 import io.mainstay.platform.Clock;
 import io.netty.util.NetUtil;
 
@@ -69,18 +70,24 @@ final class MonitorFeeds {
     }
 
     void onCommand(RedisConnection connection, int database, byte[][] args) {
+        onCommand(connection, database, false, args);
+    }
+
+    void onScriptCall(RedisConnection connection, ScriptCall call) {
+        onCommand(connection, call.database(), true, call.arguments());
+    }
+
+    private void onCommand(
+            RedisConnection connection, int database, boolean isScript, byte[][] args) {
         if (isActive
                 && connection.login().isLoggedIn()
                 && !connection.isSentinelPort()
                 && !connection.monitor().isOn()) {
-            StringBuilder line =
-                    new StringBuilder(
-                            " ["
-                                    + database
-                                    + " "
-                                    + NetUtil.toSocketAddressString(
-                                            connection.channel().remoteAddress())
-                                    + "]");
+            String source =
+                    isScript
+                            ? "lua"
+                            : NetUtil.toSocketAddressString(connection.channel().remoteAddress());
+            StringBuilder line = new StringBuilder(" [" + database + " " + source + "]");
             CommandExcerpt.of(args, MAX_ARGUMENTS, MAX_ARGUMENT_BYTES)
                     .forEach(word -> quote(word, line));
             add(connection.login().namespace(), line);

@@ -9,6 +9,7 @@ import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.ScriptCall;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// One client connection: its state, and the flow of requests to its [CommandDispatcher].
 ///
@@ -89,6 +91,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     private boolean isAdvancing;
     private boolean isScheduled;
     private boolean hasInputEnded;
+    private boolean isProbing;
     private boolean isStallCheckScheduled;
 
     RedisConnection(RedisHead head, boolean isSentinelPort) {
@@ -242,7 +245,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
             buffers.discardInput();
         }
         buffers.account();
-        if (state == State.DRAINING && dispatcher.isIdle()) {
+        if (state == State.DRAINING && dispatcher.isIdle() && !isProbing) {
             closeAfterReplies();
         }
         boolean shouldRead = needsInput || buffers.hasInputRoom();
@@ -335,6 +338,30 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
         schedule();
     }
 
+    @Override
+    public void deliver(Runnable send, Consumer<Boolean> done) {
+        buffers.encoder().flush();
+        if (!hasInputEnded || !channel.isActive()) {
+            done.accept(channel.isActive());
+            send.run();
+            return;
+        }
+        // No further command may start while the probe holds the output.
+        drain();
+        isProbing = true;
+        channel.pipeline()
+                .addLast(
+                        new HalfCloseProbe(
+                                channel,
+                                isSent -> {
+                                    isProbing = false;
+                                    done.accept(isSent);
+                                    schedule();
+                                }));
+        send.run();
+        buffers.encoder().flush();
+    }
+
     /// Sends an out-of-band message.
     void push(Reply... items) {
         if (state == State.CLOSED || !channel.isActive()) {
@@ -371,6 +398,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
         } else {
             drain();
         }
+    }
+
+    @Override
+    public void onScriptCalls(List<ScriptCall> calls) {
+        dispatcher.onScriptCalls(calls);
     }
 
     @Override
@@ -559,7 +591,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     /// Whether `CLIENT LIST` shows it. A client that has left counts while a push can still serve it.
     boolean isListed() {
         return isOpen()
-                || (state == State.DRAINING && hasInputEnded && dispatcher.hasBlockingCommand());
+                || (state == State.DRAINING
+                        && hasInputEnded
+                        && (isProbing || dispatcher.hasBlockingCommand()));
     }
 
     CommandDispatcher dispatcher() {

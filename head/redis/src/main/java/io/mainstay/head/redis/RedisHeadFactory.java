@@ -163,6 +163,7 @@ public final class RedisHeadFactory implements HeadFactory {
                         new TcpLimits(head.maxConnections(), Duration.ZERO));
         try {
             List<Endpoint> endpoints = listen(context, server, head);
+            keyspace.reportScriptCallsWhile(head.monitors()::isActive);
             keyspace.serveConnections(
                     query ->
                             MonitorFeeds.isPoll(query)

@@ -104,6 +104,7 @@ final class StreamGroupCommands {
         if (stream.group(name) != null) {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
         }
+        execution.returnable().discardDeliveries(args.bytes(2), name);
         save(
                 execution,
                 args,
@@ -118,10 +119,13 @@ final class StreamGroupCommands {
         StreamGroup group = group(stream, args);
         StreamId id =
                 args.text(4).equals("$") ? stream.lastId() : StreamIds.parseBound(args.text(4), 0);
+        execution.returnable().discardDeliveries(args.bytes(2), group.name());
         save(
                 execution,
                 args,
-                stream.withGroup(group.withPosition(id, options.entriesRead)),
+                stream.withGroup(
+                        group.withPosition(id, options.entriesRead)
+                                .withReturned(CountedTree.empty())),
                 "xgroup-setid");
         return Reply.OK;
     }

@@ -112,21 +112,31 @@ final class StreamReadCommand {
                 retry[idAt] = Bytes.latin1(after.toString());
                 entries = replyOrNull(entriesAfter(stream, after, count));
             }
-            if (entries != null && execution.isResp3()) {
+            if (entries != null) {
                 Collections.addAll(items, Reply.bulk(key), entries);
-            } else if (entries != null) {
-                items.add(Reply.array(Reply.bulk(key), entries));
             }
         }
         if (!items.isEmpty()) {
-            return execution.isResp3() ? new Reply.MapOf(items) : new Reply.Array(items);
+            return replyOf(execution, items);
         }
         if (timeoutMs < 0) {
             return Reply.NULL_ARRAY;
         }
         return isGroupRead
-                ? execution.block(keys, "stream", timeoutMs, retry, args.bytes(groupAt), count)
+                ? execution.block(keys, "stream", timeoutMs, retry, args.bytes(groupAt))
                 : execution.block(keys, "stream", timeoutMs, retry);
+    }
+
+    /// @param items keys and their entries, alternating
+    static Reply replyOf(Execution execution, List<Reply> items) {
+        if (execution.isResp3()) {
+            return new Reply.MapOf(items);
+        }
+        List<Reply> pairs = new ArrayList<>();
+        for (int i = 0; i < items.size(); i += 2) {
+            pairs.add(Reply.array(items.get(i), items.get(i + 1)));
+        }
+        return new Reply.Array(pairs);
     }
 
     private static StreamId parseId(String text, StreamValue stream) {
@@ -168,14 +178,12 @@ final class StreamReadCommand {
             return redeliver(editor, after);
         }
         StreamValue stream = editor.stream();
-        StreamId delivered = editor.group().lastDeliveredId();
-        long available =
-                execution.unreservedEntries(
-                        key,
-                        args.bytes(groupAt),
-                        (long) stream.size() - stream.countThrough(delivered));
-        List<StreamEntry> entries = entriesAfter(stream, delivered, Math.min(count, available));
-        for (StreamEntry entry : entries) {
+        List<StreamEntry> entries = takeReturned(editor);
+        List<StreamEntry> fresh =
+                entriesAfter(stream, editor.group().lastDeliveredId(), count - entries.size());
+        entries.addAll(fresh);
+        StreamDeliveries.record(execution, key, editor, entries, isNoAck);
+        for (StreamEntry entry : fresh) {
             StreamGroup group = editor.group();
             boolean isConsecutive =
                     stream.isCounterValid(group)
@@ -191,6 +199,21 @@ final class StreamReadCommand {
         }
         editor.save(!entries.isEmpty() && !isNoAck);
         return replyOrNull(entries);
+    }
+
+    private List<StreamEntry> takeReturned(GroupEditor editor) {
+        List<StreamEntry> entries = new ArrayList<>();
+        while (entries.size() < count && !editor.group().returned().isEmpty()) {
+            StreamId id = editor.group().returned().first();
+            editor.release(id);
+            if (editor.stream().find(id) instanceof StreamEntry entry) {
+                entries.add(entry);
+                if (!isNoAck) {
+                    editor.assign(id, execution.timeMs(), 1);
+                }
+            }
+        }
+        return entries;
     }
 
     private Reply redeliver(GroupEditor editor, StreamId after) {

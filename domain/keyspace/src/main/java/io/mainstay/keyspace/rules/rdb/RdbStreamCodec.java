@@ -179,7 +179,10 @@ final class RdbStreamCodec {
             unowned.put(
                     id,
                     new StreamGroup.Pending(
-                            id, empty.name(), in.littleEndian(Long.BYTES), in.length()));
+                            id,
+                            empty.name(),
+                            in.littleEndian(Long.BYTES),
+                            Math.max(0, in.length())));
         }
         StreamGroup group = empty;
         for (int consumers = in.count(); consumers > 0; consumers--) {
