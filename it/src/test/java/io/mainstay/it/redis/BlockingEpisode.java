@@ -20,11 +20,15 @@ final class BlockingEpisode {
             List.of(
                     "XREADGROUP GROUP g c# BLOCK 0 STREAMS s >",
                     "XREADGROUP GROUP g c# BLOCK 0 COUNT 1 STREAMS s >",
-                    "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS t s > >",
+                    "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS t >",
                     "XREADGROUP GROUP g c# BLOCK 0 NOACK STREAMS s >",
                     "XREADGROUP GROUP h c# BLOCK 0 STREAMS s >",
                     "BLPOP l m 0",
                     "BLMOVE l m LEFT RIGHT 0");
+
+    /// Blocks last, because Valkey moves it behind all others when another consumer takes an entry.
+    private static final String TWO_STREAMS =
+            "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS t s > >";
 
     private static final List<String> WRITING =
             List.of(
@@ -59,7 +63,7 @@ final class BlockingEpisode {
                 var client = new RawRedisSocket(port);
                 blocked.put(client.call("CLIENT ID").substring(1), client);
                 client.call("HELLO " + (2 + random.nextInt(2)));
-                String command = pick(random, BLOCKING, i);
+                String command = i == CLIENTS ? TWO_STREAMS : pick(random, BLOCKING, i);
                 transcript.add(command);
                 client.send(command);
                 String count = "blocked_clients:" + i;
