@@ -94,6 +94,7 @@ function Member({ node, isLocal, onResult }: MemberProps) {
         <Text value={node.name} /> <span class="faint">{isLocal ? "this node" : `node ${node.node}`}</span>
         {node.leaving ? <span class="tag">leaving</span> : node.drained && <span class="tag">drained</span>}
         {node.excluded && <span class="tag">takes no replicas</span>}
+        {node.roles && <span class="tag"><Text value={node.roles.join(", ") + (node.namespace ? ` of ${node.namespace}` : "")} /></span>}
       </th>
       <td>
         <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{[up ? "up" : "down", ...node.impairments].join(", ")}</span>

@@ -822,6 +822,14 @@ export interface ClusterNode {
    */
   excluded?: boolean;
   zone?: string;
+  /**
+   * The features for which the node is reserved; absent if it has all roles.
+   */
+  roles?: string[];
+  /**
+   * The namespace for which the node is reserved, if any.
+   */
+  namespace?: string;
   release?: string;
 }
 /**

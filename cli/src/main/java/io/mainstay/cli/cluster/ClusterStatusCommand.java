@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// `mainstay cluster status`
@@ -52,6 +53,9 @@ final class ClusterStatusCommand extends AdminCommand {
             out().println();
         }
         show(response, () -> nodeTable(response));
+        if (!isJsonOutput() && !isQuiet()) {
+            printRoles(response);
+        }
         if (!CliJson.list(response, "moves").isEmpty() && !isJsonOutput() && !isQuiet()) {
             out().println();
             moveTable(response).print(out());
@@ -61,6 +65,22 @@ final class ClusterStatusCommand extends AdminCommand {
             groupTable(response).print(out());
         }
         return ExitCode.OK;
+    }
+
+    private void printRoles(@Nullable Object response) {
+        List<?> nodes = CliJson.list(response, "nodes");
+        if (nodes.stream().allMatch(node -> CliJson.member(node, "roles") == null)) {
+            return;
+        }
+        TextTable table = new TextTable("name", "roles", "namespace");
+        for (Object node : nodes) {
+            table.row(
+                    CliJson.member(node, "name"),
+                    Objects.requireNonNullElse(CliJson.member(node, "roles"), "all"),
+                    CliJson.member(node, "namespace"));
+        }
+        out().println();
+        table.print(out());
     }
 
     private static TextTable nodeTable(@Nullable Object response) {

@@ -58,6 +58,22 @@ class RegistryRebalanceTest {
                         () -> clientsOf(cluster.node(1)) + clientsOf(cluster.node(2)) == CLIENTS);
                 cluster.node(3).restart();
                 awaitSpread(cluster.nodes());
+
+                cluster.cli("drain n1");
+                Conditions.await(
+                        "the drained node has no clients",
+                        TIMEOUT,
+                        () -> clientsOf(cluster.node(1)) == 0);
+                MainstayClient heavy = clients.getFirst();
+                for (int i = 0; i < 4 * CLIENTS; i++) {
+                    var _ = heavy.subscribe("service" + i);
+                }
+                Conditions.await(
+                        "the heavy client has a node to itself",
+                        TIMEOUT,
+                        () ->
+                                clientsOf(cluster.node(2)) * clientsOf(cluster.node(3))
+                                        == CLIENTS - 1);
                 Conditions.await(
                         "the old streams are closed",
                         TIMEOUT,

@@ -12,6 +12,7 @@ import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 import io.mainstay.platform.Threads;
@@ -65,6 +66,7 @@ public final class ClusterManager implements AutoCloseable {
     private final MemoryTree memory;
     private volatile IntSupplier formatLevel = () -> FormatLevel.FIRST;
     private volatile String zone = "";
+    private volatile NodeRoles roles = NodeRoles.ALL;
     private volatile LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
     private Supplier<Set<Integer>> dead = Set::of;
@@ -219,6 +221,11 @@ public final class ClusterManager implements AutoCloseable {
     /// Sets this node's failure zone. Call before [#onStarted].
     public void setZone(String name) {
         zone = name;
+    }
+
+    /// Call before [#onStarted].
+    public void setRoles(NodeRoles configured) {
+        roles = configured;
     }
 
     /// Sets the source of the cluster's format level. Call before [#onStarted].
@@ -411,19 +418,20 @@ public final class ClusterManager implements AutoCloseable {
         if (known == null || !publishing.isDone()) {
             return;
         }
-        long heapBytes = reportedHeapBytes();
+
         if (!isStartPublished && !address().isEmpty()) {
             publishing = publishOwnMember(address());
-        } else if (!known.listeners().equals(clients) || known.heapBytes() != heapBytes) {
+        } else if (!known.listeners().equals(clients) || !known.equals(withHeapAndRoles(known))) {
             publishing =
-                    updateMember(
-                            self, member -> member.withListeners(clients).withHeapBytes(heapBytes));
+                    updateMember(self, member -> withHeapAndRoles(member.withListeners(clients)));
         }
     }
 
-    /// Earlier releases would take the heap for a listener.
-    private long reportedHeapBytes() {
-        return formatLevel.getAsInt() >= FormatLevel.V0_4 ? memory.heapBytes() : 0;
+    /// Earlier releases would take them for listeners.
+    private ClusterMember withHeapAndRoles(ClusterMember member) {
+        return formatLevel.getAsInt() >= FormatLevel.V0_4
+                ? member.withHeapBytes(memory.heapBytes()).withRoles(roles)
+                : member;
     }
 
     /// Lets nodes that know the shared secret join. Retried every second until it succeeds.
@@ -491,7 +499,8 @@ public final class ClusterManager implements AutoCloseable {
 
     private ClusterMember ownMember(String own, SortedMap<String, String> listenersAndFlags) {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
-        return new ClusterMember(
+        return withHeapAndRoles(
+                new ClusterMember(
                         opened.nodeId(),
                         name(),
                         opened.directoryId(),
@@ -499,8 +508,7 @@ public final class ClusterManager implements AutoCloseable {
                         listenersAndFlags,
                         zone,
                         release,
-                        FormatLevel.NEWEST)
-                .withHeapBytes(reportedHeapBytes());
+                        FormatLevel.NEWEST));
     }
 
     /// Called on the apply thread when a member was added, removed or changed its address.

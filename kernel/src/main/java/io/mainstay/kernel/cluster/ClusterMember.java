@@ -2,6 +2,7 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,11 @@ public record ClusterMember(
     /// The key in `clients` for the node's max heap in bytes, from format level 6.
     private static final String HEAP_KEY = "heap";
 
+    /// The keys in `clients` for the [NodeRoles] of a reserved node, from format level 6.
+    private static final String ROLES_KEY = "roles";
+
+    private static final String NAMESPACE_KEY = "namespace";
+
     /// The operator's choice of whether a node hosts data replicas.
     public enum ReplicaPreference {
         /// No preference: the first nodes host them, or the nodes that replace those.
@@ -99,6 +105,20 @@ public record ClusterMember(
 
     ClusterMember withHeapBytes(long bytes) {
         return with(HEAP_KEY, bytes == 0 ? null : Long.toString(bytes));
+    }
+
+    public NodeRoles roles() {
+        return clients.get(ROLES_KEY) instanceof String labels
+                ? NodeRoles.of(
+                        List.of(labels.split(",", -1)), clients.getOrDefault(NAMESPACE_KEY, ""))
+                : NodeRoles.ALL;
+    }
+
+    public ClusterMember withRoles(NodeRoles roles) {
+        return with(
+                        ROLES_KEY,
+                        roles.equals(NodeRoles.ALL) ? null : String.join(",", roles.labels()))
+                .with(NAMESPACE_KEY, roles.namespace().isEmpty() ? null : roles.namespace());
     }
 
     /// Whether the node should lead nothing, because it will be stopped or replaced.
@@ -145,6 +165,8 @@ public record ClusterMember(
         listeners.remove(LEADS_KEY);
         listeners.remove(REPLICAS_KEY);
         listeners.remove(HEAP_KEY);
+        listeners.remove(ROLES_KEY);
+        listeners.remove(NAMESPACE_KEY);
         return listeners;
     }
 

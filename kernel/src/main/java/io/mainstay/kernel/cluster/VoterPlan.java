@@ -1,5 +1,9 @@
 package io.mainstay.kernel.cluster;
 
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
@@ -8,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /// Computes which nodes vote in a raft group and which one leads it. Each node applies the plan to
@@ -50,6 +55,41 @@ public final class VoterPlan {
                                                 && !member.isLeaving()
                                         ? member.withLeaving(REPLICAS, false)
                                         : member)
+                .toList();
+    }
+
+    /// Returns the members as `meta`, a services group or the keyspace sees them. Nodes without its role
+    /// count as leaving, except those that are needed for three voters.
+    public static List<ClusterMember> forGroup(
+            int group, Collection<ClusterMember> members, Set<Integer> dead) {
+        NodeRole role = GroupKind.KEYSPACE.has(group) ? NodeRole.KEYS : NodeRole.SERVICES;
+        ToIntFunction<ClusterMember> distance =
+                member -> member.roles().distanceTo(NodePool.shared(role));
+        List<ClusterMember> nearest =
+                members.stream()
+                        .filter(member -> !member.isLeaving())
+                        .sorted(
+                                Comparator.comparingInt(distance)
+                                        .thenComparing(member -> dead.contains(member.node()))
+                                        .thenComparing(ClusterMember::node))
+                        .toList();
+        int min = nearest.stream().mapToInt(distance).min().orElse(0);
+        long count =
+                Math.max(
+                        REPLICAS,
+                        nearest.stream()
+                                .filter(member -> distance.applyAsInt(member) == min)
+                                .count());
+        if (count >= nearest.size()) {
+            return List.copyOf(members);
+        }
+        Set<ClusterMember> candidates = Set.copyOf(nearest.subList(0, (int) count));
+        return members.stream()
+                .map(
+                        member ->
+                                candidates.contains(member)
+                                        ? member
+                                        : member.withLeaving(REPLICAS, false))
                 .toList();
     }
 
@@ -101,8 +141,12 @@ public final class VoterPlan {
                         .toList();
         List<Integer> leaving = voters.stream().filter(id -> !remaining.contains(id)).toList();
         if (!leaving.isEmpty()) {
-            return nextReplacementStep(
-                    leaving, candidates, voters.size() - leaving.size(), targetVoters);
+            // A leaving node votes until enough others do, so that no replica is removed before its
+            // replacement is complete.
+            if (voters.size() - leaving.size() >= targetVoters) {
+                return nextDemotion(leaving, reachable, voters);
+            }
+            return candidates.isEmpty() ? null : new Change(candidates.getFirst(), true);
         }
         if (voters.size() > targetVoters) {
             return new Change(zones.voterInMostCrowdedZone(voters), false);
@@ -178,16 +222,16 @@ public final class VoterPlan {
         }
     }
 
-    /// Keeps a leaving node as a voter until enough others vote, so that no replica is removed
-    /// before its replacement is complete.
-    ///
-    /// @param remainingCount the number of voters that are not leaving
-    private static @Nullable Change nextReplacementStep(
-            List<Integer> leaving, List<Integer> candidates, int remainingCount, int targetVoters) {
-        if (remainingCount >= targetVoters) {
-            return new Change(Collections.max(leaving), false);
-        }
-        return candidates.isEmpty() ? null : new Change(candidates.getFirst(), true);
+    /// Demotes the leaving voters that are down first, and none that the majority needs.
+    private static @Nullable Change nextDemotion(
+            List<Integer> leaving, Set<Integer> reachable, List<Integer> voters) {
+        int node =
+                Collections.max(
+                        leaving,
+                        Comparator.comparing((Integer id) -> !reachable.contains(id))
+                                .thenComparing(Comparator.naturalOrder()));
+        long up = voters.stream().filter(id -> id != node && reachable.contains(id)).count();
+        return up > (voters.size() - 1) / 2 ? new Change(node, false) : null;
     }
 
     /// Returns the sorted ids of the nodes that are not [leaving][ClusterMember#isLeaving].

@@ -127,7 +127,7 @@ final class VoterReconciler {
             Collection<ClusterMember> groupMembers =
                     kind == GroupKind.DATA
                             ? VoterPlan.forDataGroups(now.byNode().values())
-                            : now.byNode().values();
+                            : VoterPlan.forGroup(status.id(), now.byNode().values(), dead.get());
             VoterPlan.Change change =
                     kind == GroupKind.DATA
                             ? VoterPlan.nextChange(

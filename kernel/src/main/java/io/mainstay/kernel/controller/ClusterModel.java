@@ -5,6 +5,8 @@ import io.mainstay.kernel.controller.PlanInput.Liveness;
 import io.mainstay.kernel.controller.PlanInput.Load;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +15,29 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The mutable placement on which the [PlacementPlanner] tries its changes, with running totals for
 /// each node.
 ///
 /// Counts are kept per *pool*: the initial groups, which alone hold transactions and consumer
-/// groups, the added groups of each replication factor, and the reserved groups. Every pool is
+/// groups, the added groups of each replication factor and [NodePool], and the reserved groups. Every pool is
 /// spread by itself, so that new, empty groups cannot stand in for those that hold the data.
 final class ClusterModel {
-    static final int POOLS = 5;
-    private static final int RESERVED_POOL = 4;
+    private static final int RESERVED_POOL = 1;
+    private static final int FACTORS = 3;
+
+    /// The number of pools.
+    final int pools;
+
+    /// The node pools that need groups.
+    final List<NodePool> wantedNodePools;
+
+    /// Those, and the ones that still have groups.
+    final List<NodePool> nodePools;
+
+    /// For each node pool, the sorted distances of the nodes that should host replicas.
+    private final Map<NodePool, int[]> distances = new HashMap<>();
 
     final List<Host> hosts = new ArrayList<>();
 
@@ -34,16 +49,27 @@ final class ClusterModel {
 
     ClusterModel(PlanInput input) {
         stored = input.intent();
+        wantedNodePools =
+                NodePool.withDataGroups(input.nodes().stream().map(PlanInput.Node::roles).toList());
+        nodePools =
+                Stream.concat(wantedNodePools.stream(), stored.pools().values().stream())
+                        .distinct()
+                        .toList();
+        pools = RESERVED_POOL + 1 + FACTORS * nodePools.size();
         Map<String, Integer> zones = new HashMap<>();
         for (PlanInput.Node node : input.nodes()) {
             zones.putIfAbsent(node.zone(), zones.size());
-            Host host = new Host(node, zones.getOrDefault(node.zone(), 0));
+            Host host = new Host(node, zones.getOrDefault(node.zone(), 0), pools);
             hosts.add(host);
             hostsById.put(node.id(), host);
         }
         for (DataGroup intent : input.intent().byId().values()) {
             if (intent.isAdopted() && intent.state() != DataGroup.State.LOST) {
-                add(intent, input.loads().getOrDefault(intent.id(), Load.NONE));
+                add(
+                        intent,
+                        stored.poolOf(intent.id()),
+                        stored.reserved().contains(intent.id()),
+                        input.loads().getOrDefault(intent.id(), Load.NONE));
             }
         }
         for (Host host : hosts) {
@@ -52,16 +78,36 @@ final class ClusterModel {
         }
     }
 
-    Group add(DataGroup intent, Load load) {
-        int pool = intent.id() <= stored.initialCount() ? 0 : 1 + intent.factor() / 2;
+    Group add(DataGroup intent, NodePool nodePool, boolean isReserved, Load load) {
+        int pool =
+                intent.id() <= stored.initialCount()
+                        ? 0
+                        : RESERVED_POOL
+                                + 1
+                                + FACTORS * nodePools.indexOf(nodePool)
+                                + intent.factor() / 2;
         Group group =
-                new Group(
-                        intent,
-                        load,
-                        stored.reserved().contains(intent.id()) ? RESERVED_POOL : pool);
+                isReserved
+                        ? new Group(intent, load, RESERVED_POOL, NodePool.shared(NodeRole.TOPICS))
+                        : new Group(intent, load, pool, nodePool);
         group.reset();
         groups.add(group);
         return group;
+    }
+
+    /// Returns the distance within which a node pool has this many nodes. Nodes that are down count, so
+    /// that the failure of one pool puts no load on another.
+    private int reach(NodePool nodePool, int count) {
+        int[] sorted =
+                distances.computeIfAbsent(
+                        nodePool,
+                        _ ->
+                                hosts.stream()
+                                        .filter(Host::wantsReplicas)
+                                        .mapToInt(host -> host.node.roles().distanceTo(nodePool))
+                                        .sorted()
+                                        .toArray());
+        return count <= sorted.length ? sorted[count - 1] : Integer.MAX_VALUE;
     }
 
     /// Returns those of the nodes that are still members.
@@ -83,11 +129,15 @@ final class ClusterModel {
         boolean isRequested = replaced != null && replaced.node.hosting() == Hosting.AVOIDED;
         Comparator<Host> order =
                 Comparator.comparing((Host host) -> !host.wantsReplicas())
+                        .thenComparingInt(group::distanceOf)
                         .thenComparingInt(host -> group.othersInZone(host.zone, replaced))
                         .thenComparing(
                                 host -> isRequested && host.node.hosting() != Hosting.PREFERRED)
                         .thenComparing(byCount(group.pool));
-        return hosts.stream().filter(host -> host.canTake(group)).min(order).orElse(null);
+        return hosts.stream()
+                .filter(host -> host.canTake(group) && group.distanceOf(host) <= group.maxDistance)
+                .min(order)
+                .orElse(null);
     }
 
     /// Orders nodes from the first to get a replica of the pool to the first to lose one.
@@ -105,7 +155,7 @@ final class ClusterModel {
         final List<Group> groups = new ArrayList<>();
 
         /// The number of replicas by pool.
-        final int[] counts = new int[POOLS];
+        final int[] counts;
 
         long bytes;
         long writeBytesPerSecond;
@@ -116,7 +166,8 @@ final class ClusterModel {
         /// The present size of the replicas plus the free space.
         private double capacityBytes;
 
-        private Host(PlanInput.Node node, int zone) {
+        private Host(PlanInput.Node node, int zone, int pools) {
+            this.counts = new int[pools];
             this.node = node;
             this.zone = zone;
         }
@@ -170,6 +221,8 @@ final class ClusterModel {
         final DataGroup intent;
         final Load load;
         final int pool;
+        final NodePool nodePool;
+        private final int maxDistance;
         final List<Host> replicas = new ArrayList<>();
 
         /// The members that a client has assigned, with the preferred leader first.
@@ -178,7 +231,9 @@ final class ClusterModel {
         private final boolean needsListener;
         int leader;
 
-        private Group(DataGroup intent, Load load, int pool) {
+        private Group(DataGroup intent, Load load, int pool, NodePool nodePool) {
+            this.nodePool = nodePool;
+            this.maxDistance = reach(nodePool, intent.factor());
             this.intent = intent;
             this.load = load;
             this.pool = pool;
@@ -236,6 +291,11 @@ final class ClusterModel {
             return pool == RESERVED_POOL;
         }
 
+        /// See [NodeRoles#distanceTo]. A client's assignment takes precedence over roles.
+        int distanceOf(Host host) {
+            return pin.contains(host) ? 0 : host.node.roles().distanceTo(nodePool);
+        }
+
         /// Whether the group's clients could reach a leader on this node.
         boolean isServedBy(Host host) {
             return !needsListener
@@ -244,7 +304,10 @@ final class ClusterModel {
 
         /// Whether the constraints allow moving a replica only for balance.
         boolean mayMove(Host from, Host to) {
-            return !isReserved() && !pin.contains(from) && (isServedBy(to) || !isServedBy(from));
+            return !isReserved()
+                    && !pin.contains(from)
+                    && distanceOf(to) <= distanceOf(from)
+                    && (isServedBy(to) || !isServedBy(from));
         }
 
         /// Whether a move that is not a repair may be planned.

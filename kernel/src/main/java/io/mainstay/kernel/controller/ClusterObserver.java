@@ -6,6 +6,7 @@ import io.mainstay.kernel.controller.PlanInput.Hosting;
 import io.mainstay.kernel.controller.PlanInput.Liveness;
 import io.mainstay.kernel.controller.PlanInput.Load;
 import io.mainstay.kernel.placement.GroupState;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class ClusterObserver {
     private final Set<Integer> seenUp = new HashSet<>();
     private Map<Integer, Load> loads = Map.of();
     private Map<Integer, Hosting> usable = Map.of();
+    private List<NodeRoles> roles = List.of();
     private long usableSince;
     private long observedAt;
     private long sampledAt;
@@ -74,7 +76,9 @@ final class ClusterObserver {
         Map<Integer, Hosting> nowUsable =
                 context.probe.members().byNode().values().stream()
                         .collect(Collectors.toMap(ClusterMember::node, this::hosting));
-        if (!areAllRegistered() || !nowUsable.equals(usable)) {
+        List<NodeRoles> nowRoles = context.roles();
+        if (!areAllRegistered() || !nowUsable.equals(usable) || !nowRoles.equals(roles)) {
+            roles = nowRoles;
             usable = nowUsable;
             usableSince = now;
         }
@@ -161,7 +165,8 @@ final class ClusterObserver {
                 member.preferredLeaderGroups(),
                 failures.failedGroups(node),
                 member.listeners().keySet(),
-                copies.stalledGroups(node));
+                copies.stalledGroups(node),
+                member.roles());
     }
 
     Set<Integer> deadNodes() {

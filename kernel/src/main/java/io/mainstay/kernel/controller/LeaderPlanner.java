@@ -22,8 +22,8 @@ final class LeaderPlanner {
     private final Map<Host, Leads> leads = new HashMap<>();
 
     /// The groups that one node leads.
-    private static final class Leads {
-        final int[] byPool = new int[ClusterModel.POOLS];
+    private final class Leads {
+        final int[] byPool = new int[model.pools];
         int total;
     }
 
@@ -72,6 +72,9 @@ final class LeaderPlanner {
                 return List.of(host);
             }
         }
+        if (!group.isReserved()) {
+            eligible = prefer(eligible, host -> group.distanceOf(host) == 0);
+        }
         // A new reserved group is about to be pinned to its leader.
         return group.isReserved() ? prefer(eligible, host -> host.id() == group.leader) : eligible;
     }
@@ -116,7 +119,7 @@ final class LeaderPlanner {
         boolean changed = true;
         while (changed) {
             changed = false;
-            for (int pool = 0; pool < ClusterModel.POOLS; pool++) {
+            for (int pool = 0; pool < model.pools; pool++) {
                 changed |= unloadEach(pool);
             }
         }

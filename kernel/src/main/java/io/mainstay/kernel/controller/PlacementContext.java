@@ -1,10 +1,12 @@
 package io.mainstay.kernel.controller;
 
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Clock;
@@ -15,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -96,6 +99,10 @@ final class PlacementContext {
                     callbacks.add(callback);
                     wakeUp.run();
                 });
+    }
+
+    List<NodeRoles> roles() {
+        return probe.members().byNode().values().stream().map(ClusterMember::roles).toList();
     }
 
     boolean isAlone() {

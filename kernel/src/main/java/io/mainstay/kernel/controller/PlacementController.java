@@ -108,6 +108,7 @@ final class PlacementController {
                             group.id(),
                             names(group.replicas()),
                             names(assign.replicas()));
+            case DataGroupCommand.CreateInPool pooled -> log(pooled.create(), before);
             case DataGroupCommand.Create create ->
                     LOG.info(
                             "Creating raft group {} with replication factor {} on nodes {}",

@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodePool;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +27,7 @@ import java.util.Set;
 /// much of that plan as the limit on concurrent moves allows. In order of priority:
 /// 1. Redirect moves whose target is down, low on disk or fenced.
 /// 2. Repair: give each group its number of replicas, on nodes that are alive and should host them.
-///    Then meet the constraints of its data.
+///    Then meet the nodes' roles and the constraints of its data.
 /// 3. Spread over zones, then by count, see [ReplicaBalancer].
 /// 4. Add groups, and mark the large ones.
 /// 5. Even out disk use and then load, among the nodes without a move.
@@ -72,7 +73,7 @@ final class PlacementPlanner {
     static List<Integer> planReplicas(PlanInput input, int factor, List<Integer> assigned) {
         PlacementPlanner planner = new PlacementPlanner(input);
         int size = planner.newGroupSize(factor);
-        Group group = planner.newGroup(factor);
+        Group group = planner.newGroup(factor, NodePool.GENERAL, true);
         planner.model.members(assigned).stream()
                 .filter(host -> host.canTake(group))
                 .limit(size)
@@ -99,7 +100,7 @@ final class PlacementPlanner {
             balancer.evenOutCounts();
         }
         boolean isComplete = admitMoves(repaired);
-        addGroups(isComplete && input.isStable());
+        model.nodePools.forEach(pool -> addGroups(pool, isComplete && input.isStable()));
         markLargeGroups();
         if (input.balance() && admitted.isEmpty() && isComplete) {
             admitted.addAll(balancer.evenOutUsage());
@@ -131,6 +132,7 @@ final class PlacementPlanner {
         } else if (group.hasQuorum()) {
             resize(group);
             evacuate(group);
+            moveIntoNodePool(group);
             followPin(group);
             moveToListener(group);
             return group.isChanged();
@@ -192,6 +194,7 @@ final class PlacementPlanner {
                             group.replicas,
                             Comparator.comparing((Host host) -> host.node.liveness())
                                     .thenComparing(host -> !host.wantsReplicas())
+                                    .thenComparingInt(group::distanceOf)
                                     .thenComparingInt(host -> group.othersInZone(host.zone, host))
                                     // Without redundancy, one node for all groups fails less often
                                     // than two.
@@ -229,6 +232,27 @@ final class PlacementPlanner {
                     && (isDead
                             || target.wantsReplicas()
                             || host.node.hosting() == Hosting.FORBIDDEN)) {
+                group.move(host, target);
+            }
+        }
+    }
+
+    /// Replaces the replicas for which a node with a more suitable role is available.
+    private void moveIntoNodePool(Group group) {
+        if (!input.isStable() || !group.replicas.stream().allMatch(Host::isUp)) {
+            return;
+        }
+        for (Host host :
+                group.replicas.stream()
+                        .sorted(Comparator.comparingInt(group::distanceOf).reversed())
+                        .toList()) {
+            if (group.distanceOf(host) > 0
+                    && model.bestTarget(group, host) instanceof Host target
+                    && target.wantsReplicas()
+                    && group.distanceOf(target) < group.distanceOf(host)
+                    && !group.isReserved()
+                    && (group.mayMove(host, target)
+                            || group.replicas.stream().filter(group::isServedBy).count() > 1)) {
                 group.move(host, target);
             }
         }
@@ -273,7 +297,8 @@ final class PlacementPlanner {
                                         && host.canTake(group)
                                         && group.isServedBy(host))
                 .min(
-                        Comparator.<Host>comparingInt(host -> group.othersInZone(host.zone, source))
+                        Comparator.comparingInt(group::distanceOf)
+                                .thenComparingInt(host -> group.othersInZone(host.zone, source))
                                 .thenComparing(ClusterModel.byCount(group.pool)))
                 .ifPresent(target -> group.move(source, target));
     }
@@ -341,7 +366,11 @@ final class PlacementPlanner {
     }
 
     /// @param forGrowth whether to add groups of a factor that has some already
-    private void addGroups(boolean forGrowth) {
+    private void addGroups(NodePool pool, boolean forGrowth) {
+        // A new pool waits for all its nodes to join.
+        boolean mayStart =
+                pool.equals(NodePool.GENERAL)
+                        || (input.isStable() && model.wantedNodePools.contains(pool));
 
         int available =
                 (int)
@@ -350,6 +379,7 @@ final class PlacementPlanner {
                                         host ->
                                                 host.wantsReplicas()
                                                         && host.isUp()
+                                                        && host.node.roles().isIn(pool)
                                                         && host.node.freeBytes() >= 0)
                                 .count();
         for (int factor : List.of(1, DataGroups.MAX_FACTOR, DataGroups.DEFAULT_FACTOR)) {
@@ -360,11 +390,13 @@ final class PlacementPlanner {
                                             group.factor() == factor
                                                     && group.state() != DataGroup.State.LOST)
                             .filter(group -> !input.intent().reserved().contains(group.id()))
+                            .filter(group -> input.intent().poolOf(group.id()).equals(pool))
                             .count();
             int size = newGroupSize(factor);
-            if (existing == 0 || forGrowth) {
-                long missing = Math.min(MAX_NEW_GROUPS, wantedGroups(factor, available) - existing);
-                while (missing > 0 && addGroup(factor, size)) {
+            if (existing == 0 ? mayStart : forGrowth) {
+                long missing =
+                        Math.min(MAX_NEW_GROUPS, wantedGroups(pool, factor, available) - existing);
+                while (missing > 0 && addGroup(pool, factor, size)) {
                     missing--;
                 }
             }
@@ -376,32 +408,34 @@ final class PlacementPlanner {
         return Math.min(factor, Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
     }
 
-    private long wantedGroups(int factor, int nodes) {
+    private long wantedGroups(NodePool pool, int factor, int nodes) {
         long full =
                 model.groups.stream()
                         .filter(group -> group.intent.factor() == factor && !group.isReserved())
+                        .filter(group -> group.nodePool.equals(pool))
                         .filter(group -> group.load.bytes() >= FULL_GROUP_BYTES)
                         .count();
-        return groupsForNodes(factor, nodes)
+        return groupsForNodes(pool, factor, nodes)
                 + Math.min(full, (long) DataGroups.MAX_GROUPS_PER_NODE * nodes);
     }
 
-    private int groupsForNodes(int factor, int nodes) {
+    private int groupsForNodes(NodePool pool, int factor, int nodes) {
+        int onDemand = Math.max(MIN_ON_DEMAND_GROUPS, ON_DEMAND_GROUPS_PER_NODE * nodes);
         if (factor == DataGroups.DEFAULT_FACTOR) {
             return Math.max(
-                    input.intent().initialCount(), nodes > factor ? GROUPS_PER_NODE * nodes : 0);
+                    pool.equals(NodePool.GENERAL) ? input.intent().initialCount() : onDemand,
+                    nodes > factor ? GROUPS_PER_NODE * nodes : 0);
         }
-        return input.intent().requestedFactors().contains(factor)
-                ? Math.max(MIN_ON_DEMAND_GROUPS, ON_DEMAND_GROUPS_PER_NODE * nodes)
-                : 0;
+        return input.intent().requestedFactors().contains(factor) ? onDemand : 0;
     }
 
-    private Group newGroup(int factor) {
-        return model.add(DataGroup.settled(lastId + 1, factor, List.of(), -1), Load.NONE);
+    private Group newGroup(int factor, NodePool pool, boolean isReserved) {
+        return model.add(
+                DataGroup.settled(lastId + 1, factor, List.of(), -1), pool, isReserved, Load.NONE);
     }
 
-    private boolean addGroup(int factor, int size) {
-        Group group = newGroup(factor);
+    private boolean addGroup(NodePool pool, int factor, int size) {
+        Group group = newGroup(factor, pool, false);
         grow(group, size);
         if (group.replicas.size() < size || !GroupKind.DATA.has(lastId + 1)) {
             group.reset();
@@ -415,9 +449,13 @@ final class PlacementPlanner {
     private void emit(Group group) {
         DataGroup intent = group.intent;
         if (!intent.isAdopted()) {
-            commands.add(
+            var create =
                     new DataGroupCommand.Create(
-                            intent.id(), intent.factor(), group.nodeIds(), group.leader));
+                            intent.id(), intent.factor(), group.nodeIds(), group.leader);
+            commands.add(
+                    group.nodePool.equals(NodePool.GENERAL)
+                            ? create
+                            : new DataGroupCommand.CreateInPool(group.nodePool, create));
         } else if (admitted.contains(group) || group.leader != intent.leader()) {
             commands.add(
                     new DataGroupCommand.Assign(

@@ -10,6 +10,7 @@ import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.NodePool;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 
@@ -128,16 +129,17 @@ public final class PlacementService
     }
 
     @Override
-    public CompletableFuture<Integer> ensureGroups(int requestedFactor) {
-        return ensureQueueGroups(context.intent().effectiveFactor(requestedFactor));
+    public CompletableFuture<Integer> ensureGroups(int requestedFactor, NodePool wanted) {
+        return ensureQueueGroups(context.intent().effectiveFactor(requestedFactor), wanted);
     }
 
     /// Like [#ensureGroups], with the [factor of a queue][DataGroups#effectiveQueueFactor].
-    public CompletableFuture<Integer> ensureQueueGroups(int requestedFactor) {
+    public CompletableFuture<Integer> ensureQueueGroups(int requestedFactor, NodePool wanted) {
         int effective = context.intent().effectiveQueueFactor(requestedFactor);
         CompletableFuture<Integer> factor =
                 requests.ensureGroups(
-                        isMinFactorStored ? effective : Math.max(effective, config.minFactor()));
+                        isMinFactorStored ? effective : Math.max(effective, config.minFactor()),
+                        wanted);
         if (!factor.isDone()) {
             wakeUp();
         }

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.controller;
 
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ record PlanInput(
             Set<Integer> pinnedGroups,
             Set<Integer> failedGroups,
             Set<String> listeners,
-            Set<Integer> stalledGroups) {
+            Set<Integer> stalledGroups,
+            NodeRoles roles) {
         Node(
                 int id,
                 String zone,
@@ -58,7 +60,8 @@ record PlanInput(
                     pinnedGroups,
                     Set.of(),
                     Set.of(),
-                    Set.of());
+                    Set.of(),
+                    NodeRoles.ALL);
         }
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.kernel.controller;
 import io.mainstay.kernel.controller.ClusterModel.Group;
 import io.mainstay.kernel.controller.ClusterModel.Host;
 import io.mainstay.kernel.controller.PlanInput.Load;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -49,9 +51,14 @@ final class ReplicaBalancer {
     private final List<Host> hosts;
 
     ReplicaBalancer(ClusterModel model) {
+        this(
+                model,
+                model.hosts.stream().filter(host -> host.isUp() && host.wantsReplicas()).toList());
+    }
+
+    private ReplicaBalancer(ClusterModel model, List<Host> hosts) {
         this.model = model;
-        this.hosts =
-                model.hosts.stream().filter(host -> host.isUp() && host.wantsReplicas()).toList();
+        this.hosts = hosts;
     }
 
     void spreadOverZones() {
@@ -86,7 +93,7 @@ final class ReplicaBalancer {
     /// Moves replicas from the fullest to the emptiest nodes, until the counts of each pool differ
     /// by at most one or the zones allow no more.
     void evenOutCounts() {
-        for (int pool = 0; pool < ClusterModel.POOLS; pool++) {
+        for (int pool = 0; pool < model.pools; pool++) {
             NavigableSet<Host> byCount = new TreeSet<>(ClusterModel.byCount(pool));
             byCount.addAll(hosts);
             while (byCount.size() > 1) {
@@ -221,6 +228,22 @@ final class ReplicaBalancer {
         if (!relieved.isEmpty()) {
             return relieved;
         }
+        // Nodes with other roles have other data, and would distort the mean.
+        Map<NodeRoles, List<Host>> byRoles = new LinkedHashMap<>();
+        hosts.forEach(
+                host ->
+                        byRoles.computeIfAbsent(host.node.roles(), _ -> new ArrayList<>())
+                                .add(host));
+        List<Group> changed = new ArrayList<>();
+        byRoles.values()
+                .forEach(
+                        alike ->
+                                changed.addAll(
+                                        new ReplicaBalancer(model, alike).evenOutDiskOrLoad()));
+        return changed;
+    }
+
+    private List<Group> evenOutDiskOrLoad() {
         Usage disk = usage(host -> host.bytes, Load::bytes, MIN_EXCESS_BYTES);
         List<Group> changed = evenOut(disk, null);
         return changed.isEmpty()

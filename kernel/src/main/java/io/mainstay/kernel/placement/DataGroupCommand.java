@@ -72,4 +72,9 @@ public sealed interface DataGroupCommand {
     /// From the controller: adds a group to [DataGroups#large], or removes it.
     @Tag(13)
     record SetLarge(int group, boolean isLarge) implements DataGroupCommand {}
+
+    /// From the controller: adds a group that holds only the data of a pool.
+    @Tag(14)
+    @Since(FormatLevel.V0_4)
+    record CreateInPool(NodePool pool, Create create) implements DataGroupCommand {}
 }

@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 /// @param rebalancing whether the operator has requested a rebalance that is not complete yet
 /// @param reserved the groups that hold only partitions with a replica assignment
 /// @param large the groups that new queues and partitions avoid because of their size
+/// @param pools by id, for the groups that are not in the [general pool][NodePool#GENERAL]
 public record DataGroups(
         SortedMap<Integer, DataGroup> byId,
         int initialCount,
@@ -38,7 +39,8 @@ public record DataGroups(
         boolean rebalancing,
         Set<Integer> reserved,
         Set<Integer> large,
-        GroupConstraints constraints) {
+        GroupConstraints constraints,
+        Map<Integer, NodePool> pools) {
     public static final int DEFAULT_FACTOR = 3;
     public static final int MAX_FACTOR = 5;
 
@@ -54,6 +56,7 @@ public record DataGroups(
         acceptsReplicas = Collections.unmodifiableMap(new TreeMap<>(acceptsReplicas));
         reserved = Collections.unmodifiableSet(new TreeSet<>(reserved));
         large = Collections.unmodifiableSet(new TreeSet<>(large));
+        pools = Collections.unmodifiableMap(new TreeMap<>(pools));
     }
 
     /// Creates groups of which none is reserved, large or constrained.
@@ -75,7 +78,8 @@ public record DataGroups(
                 rebalancing,
                 Set.of(),
                 Set.of(),
-                GroupConstraints.NONE);
+                GroupConstraints.NONE,
+                Map.of());
     }
 
     /// Returns the groups of a cluster that has recorded no placement.
@@ -104,6 +108,24 @@ public record DataGroups(
                 .filter(group -> group.isActive() && group.factor() == factor)
                 .filter(group -> !reserved.contains(group.id()))
                 .toList();
+    }
+
+    public NodePool poolOf(int group) {
+        return pools.getOrDefault(group, NodePool.GENERAL);
+    }
+
+    /// Like [#withFactor(int)], for one pool.
+    public List<DataGroup> withFactor(int factor, NodePool pool) {
+        return withFactor(factor).stream()
+                .filter(group -> poolOf(group.id()).equals(pool))
+                .toList();
+    }
+
+    /// Returns the pool whose groups take new data that belongs in `wanted`.
+    public NodePool poolFor(int factor, NodePool wanted) {
+        return pools.isEmpty()
+                ? NodePool.GENERAL
+                : wanted.resolve(pool -> !withFactor(factor, pool).isEmpty());
     }
 
     /// Returns the replication factor for a client's request: rounded up to 1, 3 or 5, and at least
@@ -149,8 +171,9 @@ public record DataGroups(
     /// @param load returns the number of queues or partitions in a group
     /// @param seed breaks ties, such as the slot of the name
     /// @return `count` group ids, which may repeat; empty if no active group has this factor
-    public List<Integer> choose(int factor, int count, IntToLongFunction load, int seed) {
-        List<DataGroup> candidates = new ArrayList<>(withFactor(factor));
+    public List<Integer> choose(
+            int factor, NodePool wanted, int count, IntToLongFunction load, int seed) {
+        List<DataGroup> candidates = new ArrayList<>(withFactor(factor, poolFor(factor, wanted)));
         if (candidates.isEmpty()) {
             return List.of();
         }

@@ -39,7 +39,10 @@ import java.util.zip.CRC32C;
 /// The state machine in `meta` that holds the [DataGroups]. Its reply says whether the command took
 /// effect.
 public final class DataGroupsMachine implements StateMachine<DataGroupCommand, Boolean> {
-    private static final int SNAPSHOT_VERSION = 1;
+    /// Version 1 has no pools.
+    private static final int SNAPSHOT_VERSION = 2;
+
+    private static final FieldCodec<NodePool> POOL = FieldCodec.of(NodePool.class);
 
     private final IntSupplier initialCount;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -51,6 +54,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     private final SortedMap<Integer, Boolean> acceptsReplicas = new TreeMap<>();
     private final SortedSet<Integer> reserved = new TreeSet<>();
     private final SortedSet<Integer> large = new TreeSet<>();
+    private final SortedMap<Integer, NodePool> pools = new TreeMap<>();
     private Supplier<GroupConstraints> constraints = () -> GroupConstraints.NONE;
     private int lastCreated;
     private boolean rebalancing;
@@ -99,7 +103,8 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             rebalancing,
                             reserved,
                             large,
-                            constraints.get());
+                            constraints.get(),
+                            pools);
         }
         return applied;
     }
@@ -158,6 +163,8 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             group -> group.state() != State.CREATING && !voters.isEmpty(),
                             group -> group.movingTo(voters, leader).settledAs(State.ACTIVE));
             case Create create -> create(create);
+            case DataGroupCommand.CreateInPool(NodePool pool, Create create) ->
+                    create(create) && pools.put(create.group(), pool) == null;
             case DataGroupCommand.CreateReserved(int id, int factor, var replicas, int leader) ->
                     create(new Create(id, factor, replicas, leader)) && reserved.add(id);
             case DataGroupCommand.SetLarge(int id, boolean isLarge) ->
@@ -222,6 +229,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         }
         groups.remove(id);
         reserved.remove(id);
+        pools.remove(id);
         return true;
     }
 
@@ -256,6 +264,10 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
         DataGroup.CODEC.writeAll(out, groups.values());
         out.flag(rebalancing);
+        if (!pools.isEmpty()) {
+            out.number(pools.size());
+            pools.forEach((id, pool) -> POOL.write(out.number(id), pool));
+        }
         if (!reserved.isEmpty() || !large.isEmpty()) {
             FieldCodec.INT.writeAll(out, reserved);
             FieldCodec.INT.writeAll(out, large);
@@ -266,7 +278,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     @Override
     public void restore(int version, StoredInput section) {
         Check.that(
-                version == SNAPSHOT_VERSION,
+                version == 1 || version == SNAPSHOT_VERSION,
                 "unsupported data groups snapshot version %d",
                 version);
         FieldReader in = new FieldReader(section);
@@ -281,6 +293,10 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         groups.clear();
         DataGroup.CODEC.readAll(in).forEach(group -> groups.put(group.id(), group));
         rebalancing = in.flag();
+        pools.clear();
+        for (int left = version > 1 ? in.count(2) : 0; left > 0; left--) {
+            pools.put((int) in.number(), POOL.read(in));
+        }
         reserved.clear();
         large.clear();
         if (in.hasMore()) {
@@ -293,6 +309,11 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public int writtenVersion() {
+        return pools.isEmpty() ? 1 : SNAPSHOT_VERSION;
     }
 
     @Override

@@ -9,6 +9,7 @@ public interface GroupProvisioner {
     /// [effective factor][DataGroups#effectiveFactor]. It is already complete if there are some.
     /// Below format level 5 the factor is always 3.
     ///
+    /// @param wanted the role and the namespace of the new data
     /// @return the effective factor; a failure carries a user-facing message, and a retry is safe
-    CompletableFuture<Integer> ensureGroups(int requestedFactor);
+    CompletableFuture<Integer> ensureGroups(int requestedFactor, NodePool wanted);
 }

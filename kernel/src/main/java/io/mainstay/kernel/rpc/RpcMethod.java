@@ -123,6 +123,7 @@ public record RpcMethod<Q, A>(
         public static final int TRAFFIC_PROTOCOLS = 241;
         public static final int TRAFFIC_CONNECTIONS = 242;
         public static final int TRAFFIC_FLOWS = 243;
+        public static final int REGISTRY_CLIENT_WEIGHT = 244;
 
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;

@@ -2,6 +2,8 @@ package io.mainstay.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.placement.NodeRoles;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -39,6 +41,41 @@ class VoterPlanTest {
         assertThat(VoterPlan.preferredLeader(7, 0, members, VOTERS, VOTERS)).isEqualTo(2);
         assertThat(VoterPlan.preferredLeader(8, 0, members, VOTERS, VOTERS)).isEqualTo(1);
         assertThat(VoterPlan.preferredLeader(9, 0, members, VOTERS, List.of(1, 3))).isEqualTo(1);
+    }
+
+    private static List<ClusterMember> withServiceNodes(Integer... nodes) {
+        List<ClusterMember> all =
+                members(8).stream()
+                        .map(
+                                member ->
+                                        member.withRoles(
+                                                NodeRoles.of(
+                                                        List.of(
+                                                                List.of(nodes)
+                                                                                .contains(
+                                                                                        member
+                                                                                                .node())
+                                                                        ? "services"
+                                                                        : "topics"),
+                                                        "")))
+                        .toList();
+        return VoterPlan.forGroup(0, all, Set.of());
+    }
+
+    @Test
+    void votesMoveToTheNodesWithTheRoleAndStayThree() {
+        Set<Integer> before = Set.of(1, 2, 3, 4, 5);
+        assertThat(settle(withServiceNodes(2, 7, 8), Set.of(), before, 5)).containsExactly(2, 7, 8);
+        assertThat(settle(withServiceNodes(8), Set.of(), before, 5)).containsExactly(1, 2, 8);
+        assertThat(settle(withServiceNodes(), Set.of(), before, 5)).isEqualTo(before);
+    }
+
+    @Test
+    void voterThatTheMajorityNeedsIsNotDemoted() {
+        assertThat(
+                        VoterPlan.nextChange(
+                                withServiceNodes(1, 2, 3), Set.of(3, 4, 5), List.of(1, 2, 3, 4, 5)))
+                .isNull();
     }
 
     private static List<ClusterMember> members(int nodes) {

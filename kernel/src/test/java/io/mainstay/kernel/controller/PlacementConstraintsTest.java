@@ -11,6 +11,8 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupConstraints;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +56,8 @@ class PlacementConstraintsTest {
                         Set.of(),
                         failed,
                         Set.of(listeners),
-                        Set.of()));
+                        Set.of(),
+                        NodeRoles.ALL));
     }
 
     @Test
@@ -205,9 +208,9 @@ class PlacementConstraintsTest {
         PlannedCluster cluster = cluster(3);
         cluster.loads.put(1, new Load(4 * GIB, 0));
         assertThat(cluster.converge().groups()).hasSize(8);
-        assertThat(cluster.intent().choose(3, 24, _ -> 0, 0)).doesNotContain(1);
+        assertThat(cluster.intent().choose(3, NodePool.GENERAL, 24, _ -> 0, 0)).doesNotContain(1);
         cluster.loads.put(2, new Load(40 * GIB, 0));
-        assertThat(cluster.converge().intent().choose(3, 24, _ -> 0, 0))
+        assertThat(cluster.converge().intent().choose(3, NodePool.GENERAL, 24, _ -> 0, 0))
                 .containsOnly(1, 3, 4, 5, 6, 7, 8, 9);
     }
 }

@@ -9,6 +9,8 @@ import io.mainstay.kernel.controller.PlanInput.Node;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.platform.sim.TestScale;
 
 import org.junit.jupiter.api.Test;
@@ -270,7 +272,7 @@ class PlacementPlannerTest {
         assertThat(cluster.converge().on(4))
                 .hasSize(2)
                 .allMatch(group -> group.state() == DataGroup.State.LOST);
-        assertThat(cluster.intent().choose(1, 20, _ -> 0, 0))
+        assertThat(cluster.intent().choose(1, NodePool.GENERAL, 20, _ -> 0, 0))
                 .doesNotContain(single.getFirst().id());
     }
 
@@ -282,7 +284,7 @@ class PlacementPlannerTest {
         for (Liveness liveness : List.of(Liveness.DOWN, Liveness.SUSPECT, Liveness.UP)) {
             cluster.set(3, liveness, Hosting.ALLOWED);
             DataGroups intent = cluster.converge().intent();
-            assertThat(intent.choose(1, 12, _ -> 0, 0))
+            assertThat(intent.choose(1, NodePool.GENERAL, 12, _ -> 0, 0))
                     .filteredOn(id -> intent.hostsOf(id).contains(3))
                     .hasSize(liveness == Liveness.UP ? 4 : 0);
         }
@@ -375,7 +377,8 @@ class PlacementPlannerTest {
                         Set.of(),
                         Set.of(),
                         Set.of(),
-                        copying));
+                        copying,
+                        NodeRoles.ALL));
         cluster.plan().forEach(cluster::apply);
         assertThat(cluster.on(4)).filteredOn(DataGroup::isActive).hasSize(8);
     }

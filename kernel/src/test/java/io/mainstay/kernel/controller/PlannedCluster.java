@@ -12,6 +12,7 @@ import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupConstraints;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -72,6 +73,24 @@ final class PlannedCluster {
                         Long.MAX_VALUE,
                         false,
                         Set.of()));
+    }
+
+    /// @param roles separated by spaces
+    void set(int id, Liveness liveness, String roles, String namespace) {
+        nodes.put(
+                id,
+                new Node(
+                        id,
+                        "zone " + id % 3,
+                        liveness,
+                        Hosting.ALLOWED,
+                        Long.MAX_VALUE,
+                        false,
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        NodeRoles.of(List.of(roles.split(" ", -1)), namespace)));
     }
 
     DataGroups intent() {

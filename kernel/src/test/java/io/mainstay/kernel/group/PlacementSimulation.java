@@ -14,6 +14,8 @@ import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.kernel.placement.ReplicaReport;
 
 import org.apache.kafka.common.Uuid;
@@ -92,6 +94,7 @@ final class PlacementSimulation implements SimWorkload {
     private int departures;
     private int lostTargets;
     private boolean losesTarget;
+    private boolean hasRoles;
 
     /// The node that is leaving or lost, and still a member; 0 for none.
     private int departing;
@@ -122,6 +125,15 @@ final class PlacementSimulation implements SimWorkload {
         PlacementSimulation simulation = new PlacementSimulation(seed, 6, 20_000, IntentBug.NONE);
         simulation.losesTarget = true;
         return run(seed, simulation);
+    }
+
+    /// Like [#run], with reserved nodes, whose pools become too small as nodes depart.
+    static Summary runWithRoles(long seed) {
+        PlacementSimulation simulation = new PlacementSimulation(seed, 9, 10_000, IntentBug.NONE);
+        simulation.hasRoles = true;
+        Summary summary = run(seed, simulation);
+        SimChecker.require(!simulation.intent.pools().isEmpty(), "no group is in a pool");
+        return summary;
     }
 
     private static Summary run(long seed, PlacementSimulation simulation) {
@@ -233,12 +245,14 @@ final class PlacementSimulation implements SimWorkload {
         }
         Set<Integer> reachable = new HashSet<>(leader.groups.followers(0));
         reachable.removeAll(lost);
+        reachable.add(leader.id);
+        Set<Integer> dead = services.get(leader.id).deadNodes();
         VoterPlan.Change change =
                 VoterPlan.nextChange(
-                        members.byNode().values(),
+                        VoterPlan.forGroup(0, members.byNode().values(), dead),
                         reachable,
                         voters,
-                        services.get(leader.id).deadNodes());
+                        dead);
         if (change != null && next > 1) {
             var unused =
                     leader.groups.changeVoter(
@@ -248,7 +262,9 @@ final class PlacementSimulation implements SimWorkload {
                             member(change.node()).directory(),
                             change.add());
         }
-        var unused = services.get(leader.id).ensureGroups(random.nextBoolean() ? 1 : 5);
+        var unused =
+                services.get(leader.id)
+                        .ensureGroups(random.nextBoolean() ? 1 : 5, NodePool.GENERAL);
         leader.afterStep();
     }
 
@@ -271,16 +287,18 @@ final class PlacementSimulation implements SimWorkload {
                                 group.replicas().contains(node) || group.outgoing().contains(node));
     }
 
-    private static ClusterMember member(int id) {
+    private ClusterMember member(int id) {
+        List<String> roles = List.of(id % 3 == 1 ? "topics" : id % 3 == 2 ? "services" : "queues");
         return new ClusterMember(
-                id,
-                "n" + id,
-                new Uuid(77, id).toString(),
-                "",
-                new TreeMap<>(),
-                "zone " + id % 4,
-                "",
-                FormatLevel.NEWEST);
+                        id,
+                        "n" + id,
+                        new Uuid(77, id).toString(),
+                        "",
+                        new TreeMap<>(),
+                        "zone " + id % 4,
+                        "",
+                        FormatLevel.NEWEST)
+                .withRoles(hasRoles ? NodeRoles.of(roles, "") : NodeRoles.ALL);
     }
 
     private static void propose(SimNode leader, MemberCommand... commands) {
@@ -318,7 +336,8 @@ final class PlacementSimulation implements SimWorkload {
             return;
         }
         departing = randomMember();
-        if (departures++ % 2 == 0 && leavesQuorums(departing, 0)) {
+        // A lost node of a pool of three is not rebuilt before its removal.
+        if (departures++ % 2 == 0 && !hasRoles && leavesQuorums(departing, 0)) {
             lost.add(departing);
             simulation.setAbsent(departing, true);
         }
@@ -498,7 +517,8 @@ final class PlacementSimulation implements SimWorkload {
                 view.rebalancing(),
                 view.reserved(),
                 view.large(),
-                view.constraints());
+                view.constraints(),
+                view.pools());
     }
 
     @Override

@@ -42,6 +42,14 @@ class PlacementSimulationTest {
                 .isPositive();
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void nodesWithRolesLoseNothing() {
+        for (int seed = 1; seed <= TestScale.of(1, 3, 30); seed++) {
+            assertThat(PlacementSimulation.runWithRoles(seed).acknowledged()).isPositive();
+        }
+    }
+
     private static void run(int nodes, int chaosMs, int seeds) {
         long first = Long.getLong("mainstay.seed", 1);
         int count =

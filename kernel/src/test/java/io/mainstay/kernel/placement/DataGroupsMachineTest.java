@@ -62,7 +62,7 @@ class DataGroupsMachineTest {
     void choosesDifferentLeadersAndThenTheLeastLoadedGroups() {
         IntStream.rangeClosed(1, 4)
                 .forEach(id -> apply(new Adopt(id, 0, List.of(1, 2, 3), Math.min(id, 3))));
-        assertThat(machine.applied().choose(3, 6, id -> id == 1 ? 9 : 0, 2))
+        assertThat(machine.applied().choose(3, NodePool.GENERAL, 6, id -> id == 1 ? 9 : 0, 2))
                 .containsExactly(3, 2, 1, 4, 2, 1);
     }
 }

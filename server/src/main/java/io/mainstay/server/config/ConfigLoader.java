@@ -211,6 +211,7 @@ public final class ConfigLoader {
         }
         validateCollector(all.value("traces.otlp-endpoint"));
         TlsSettings.check(all).forEach(problem -> report(all, problem));
+        RoleSettings.check(all).forEach(problem -> report(all, problem));
         validateAllowList(all);
         validateUniquePorts(all);
         validateBackups(all);

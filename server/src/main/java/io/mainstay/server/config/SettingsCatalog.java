@@ -131,6 +131,7 @@ public final class SettingsCatalog {
                         "cluster.zone",
                         "",
                         "Failure domain of this node, such as a rack or an availability zone; voters are spread across zones if there are more nodes than voters."));
+        to.addAll(RoleSettings.ALL);
         to.add(
                 Setting.of(
                         Type.SWITCH,

@@ -6,10 +6,12 @@ import io.mainstay.head.base.status.ClusterNodeJson;
 import io.mainstay.head.base.status.GroupMoveJson;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
+import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.NodeCapacity;
 import io.mainstay.server.health.RaftGroupReport;
@@ -41,6 +43,7 @@ record ClusterOverview(
         boolean isBalanced =
                 moving.isEmpty()
                         && members.values().stream().noneMatch(ClusterMember::isLeaving)
+                        && groups.stream().noneMatch(this::hasVoterWithoutRole)
                         && mover.isSettled(now);
         return new ClusterJson(
                 clusterId,
@@ -56,6 +59,16 @@ record ClusterOverview(
                 moves,
                 now.names().keySet().stream().map(this::describeNode).toList(),
                 groups.stream().map(this::describeGroup).toList());
+    }
+
+    private boolean hasVoterWithoutRole(RaftGroupReport group) {
+        return !group.isDataGroup()
+                && group.voters().size() > 1
+                && VoterPlan.forGroup(group.id(), members.values(), Set.of()).stream()
+                        .anyMatch(
+                                member ->
+                                        member.isLeaving()
+                                                && group.voters().contains(member.node()));
     }
 
     private ClusterGroupJson describeGroup(RaftGroupReport group) {
@@ -79,6 +92,7 @@ record ClusterOverview(
         ClusterMember member = members.get(node);
         HostReport host = up ? directory.node(node) : null;
         NodeCapacity capacity = now.capacity(node);
+        NodeRoles roles = member == null ? NodeRoles.ALL : member.roles();
         return new ClusterNodeJson(
                 node,
                 now.names().getOrDefault(node, ""),
@@ -106,6 +120,8 @@ record ClusterOverview(
                         ? null
                         : member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE,
                 member == null ? null : member.zone(),
+                roles.equals(NodeRoles.ALL) ? null : roles.labels(),
+                roles.namespace().isEmpty() ? null : roles.namespace(),
                 member == null ? null : member.release());
     }
 }

@@ -3,15 +3,24 @@ package io.mainstay.server.health;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.head.base.status.ProblemJson;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
+import io.mainstay.kernel.placement.NodeRoles;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,6 +33,7 @@ public record ReplicationMonitor(
         GroupDirectory directory,
         Supplier<DataGroups> dataGroups,
         IntPredicate isUp,
+        Supplier<ClusterMembers> members,
         GroupContents contents) {
 
     /// See [ClusterStatusSnapshot#intent].
@@ -108,7 +118,49 @@ public record ReplicationMonitor(
                                     + GroupContents.abbreviate(lost),
                             "Delete these queues and topics, and create them again."));
         }
+        List<String> small = undersizedPools();
+        if (!small.isEmpty()) {
+            problems.add(
+                    new ProblemJson(
+                            "too-few-nodes-for-role",
+                            "Nodes with other roles hold replicas or votes, because these roles have too few nodes: "
+                                    + String.join(", ", small),
+                            "Give each role at least three nodes with node.roles, or five for the replication factor 5."));
+        }
         return problems;
+    }
+
+    private List<String> undersizedPools() {
+        List<NodeRoles> nodes =
+                members.get().byNode().values().stream().map(ClusterMember::roles).toList();
+        if (nodes.stream().allMatch(NodeRoles.ALL::equals)) {
+            return List.of();
+        }
+        int voters = Math.min(VoterPlan.REPLICAS, VoterPlan.voterCount(nodes.size()));
+        Map<NodePool, Integer> needed =
+                new HashMap<>(
+                        Map.of(
+                                NodePool.shared(NodeRole.SERVICES),
+                                voters,
+                                NodePool.shared(NodeRole.KEYS),
+                                voters));
+        DataGroups groups = dataGroups.get();
+        for (DataGroup group : groups.byId().values()) {
+            if (group.isActive()
+                    && !groups.reserved().contains(group.id())
+                    && (group.factor() <= voters || !contents.in(List.of(group.id())).isEmpty())) {
+                needed.merge(groups.poolOf(group.id()), group.replicas().size(), Math::max);
+            }
+        }
+        Set<String> small = new TreeSet<>();
+        needed.forEach(
+                (pool, count) -> {
+                    long present = nodes.stream().filter(node -> node.isIn(pool)).count();
+                    if (present > 0 && present < count) {
+                        small.add("%s (%d of %d)".formatted(pool.label(), present, count));
+                    }
+                });
+        return List.copyOf(small);
     }
 
     public void registerMetrics(MetricRegistry metrics) {

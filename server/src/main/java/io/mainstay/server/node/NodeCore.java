@@ -51,6 +51,7 @@ import io.mainstay.platform.TimerService;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.config.RoleSettings;
 import io.mainstay.server.controller.ReplicaMovers;
 import io.mainstay.server.directory.DirectoryFormatMarker;
 import io.mainstay.server.directory.NewDirectoryMarker;
@@ -184,6 +185,7 @@ public record NodeCore(
         parts.add(cluster);
         clock.serve(cluster.calls());
         cluster.setZone(config.values().text("cluster.zone"));
+        cluster.setRoles(RoleSettings.rolesOf(config.values()));
         cluster.link()
                 .limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
         services.register(PeerCalls.class, cluster.calls());

@@ -243,6 +243,7 @@ public final class ServerNode implements StartedNode {
                         services.get(GroupDirectory.class),
                         services.get(DataGroupsMachine.class)::view,
                         node -> node == core.groups().nodeId() || core.cluster().isReachable(node),
+                        core.cluster()::members,
                         GroupContents.of(services));
         services.register(ReplicationMonitor.class, replication);
         replication.registerMetrics(metrics);

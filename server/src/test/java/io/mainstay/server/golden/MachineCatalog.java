@@ -24,6 +24,8 @@ import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupSeed;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.kernel.table.TableCommand;
 import io.mainstay.kernel.table.TablesMachine;
 import io.mainstay.kernel.tier.OwnerId;
@@ -99,7 +101,11 @@ final class MachineCatalog {
                                     List.of(
                                             new DataGroupCommand.Adopt(1, 0, List.of(1, 2, 3), 2),
                                             new DataGroupCommand.Assign(1, 1, List.of(1, 2, 4), 4),
-                                            new DataGroupCommand.Create(3, 1, List.of(4), 4))),
+                                            new DataGroupCommand.Create(3, 1, List.of(4), 4),
+                                            new DataGroupCommand.CreateInPool(
+                                                    new NodePool(NodeRole.TOPICS, "team"),
+                                                    new DataGroupCommand.Create(
+                                                            4, 1, List.of(4), 4)))),
                     GoldenMachine.of(TierMachine::new, TierCommand.class)
                             .withExamples(
                                     List.of(

@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.NodePool;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -36,14 +37,14 @@ class PlacementServiceTest {
         try (InProcessCluster cluster = new InProcessCluster(directory, Map.of())) {
             NodeCore node = cluster.start("one");
             assertThat(node.groups().hosted(GroupKind.DATA)).hasSize(8);
-            assertThat(placement(node).ensureGroups(1).get()).isEqualTo(1);
+            assertThat(placement(node).ensureGroups(1, NodePool.GENERAL).get()).isEqualTo(1);
             node.close();
 
             NodeCore again = cluster.restart("one", Map.of("cluster.min-replication-factor", "2"));
             assertThat(again.groups().hosted(GroupKind.DATA))
                     .hasSize(12)
                     .allMatch(group -> group.status().role() == RaftGroup.Role.LEADER);
-            assertThat(placement(again).ensureGroups(1).get()).isEqualTo(3);
+            assertThat(placement(again).ensureGroups(1, NodePool.GENERAL).get()).isEqualTo(3);
             await().atMost(TIMEOUT).until(() -> intent(again).effectiveFactor(1) == 3);
         }
     }
@@ -54,8 +55,8 @@ class PlacementServiceTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, Map.of("cluster.auto-balance", "false"))) {
             NodeCore one = cluster.start("n1");
-            assertThat(placement(one).ensureGroups(1).get()).isEqualTo(1);
-            assertThat(placement(one).ensureGroups(5).get()).isEqualTo(5);
+            assertThat(placement(one).ensureGroups(1, NodePool.GENERAL).get()).isEqualTo(1);
+            assertThat(placement(one).ensureGroups(5, NodePool.GENERAL).get()).isEqualTo(5);
             for (int id = 2; id <= 5; id++) {
                 cluster.join("n" + id, one);
                 await().atMost(TIMEOUT).until(placement(one)::isBalanced);

@@ -1,17 +1,24 @@
 package io.mainstay.registry.balance;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Since;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 
 /// Spreads streaming clients over the nodes. Each node reports its load to one coordinator, which
 /// responds with that node's [ClientMoves]. Reports expire, so a new coordinator needs no state.
@@ -32,11 +39,33 @@ public final class ClientBalancer {
                     FieldCodec.of(ClientLoad.class),
                     FieldCodec.of(ClientMoves.class));
 
+    private static final RpcMethod<WeightedLoad, ClientMoves> REPORT_WEIGHT =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_CLIENT_WEIGHT,
+                    INTERVAL.toMillis(),
+                    FieldCodec.of(WeightedLoad.class),
+                    FieldCodec.of(ClientMoves.class));
+
+    /// How a node takes part.
+    public enum Mode {
+        /// Below format level 6, where all clients weigh the same.
+        BY_COUNT,
+        BY_WEIGHT,
+
+        /// Redirects all its clients, and takes none. From format level 6.
+        HAND_OVER
+    }
+
+    @Encoded
+    @Since(FormatLevel.V0_4)
+    record WeightedLoad(ClientLoad load, boolean handsOver) {}
+
     private record Report(ClientLoad load, long arrivedNanos) {}
 
     private final Clock clock;
     private final PeerRpc rpc;
     private final IntSupplier coordinator;
+    private final Supplier<Mode> mode;
     private final IntFunction<Optional<ClientLoad>> ownLoad;
 
     /// By raft id. Guarded by this.
@@ -50,12 +79,29 @@ public final class ClientBalancer {
             Clock clock,
             PeerRpc rpc,
             IntSupplier coordinator,
+            Supplier<Mode> mode,
             IntFunction<Optional<ClientLoad>> ownLoad) {
         this.clock = clock;
         this.rpc = rpc;
+        this.mode = mode;
         this.coordinator = coordinator;
         this.ownLoad = ownLoad;
-        rpc.serve(REPORT, (node, load, done) -> done.accept(onReport(node, load)));
+        rpc.serve(
+                REPORT,
+                (node, load, done) ->
+                        done.accept(
+                                onReport(
+                                        node,
+                                        new WeightedLoad(load, false),
+                                        ClientMoves.MAX_COUNT)));
+        rpc.serve(
+                REPORT_WEIGHT,
+                (node, load, done) -> done.accept(onReport(node, load, Integer.MAX_VALUE)));
+    }
+
+    /// Returns the weight of a client, given the number of its instances and subscriptions.
+    public IntUnaryOperator weightOf() {
+        return mode.get() == Mode.BY_COUNT ? _ -> 1 : size -> Math.max(1, size);
     }
 
     /// Returns the raft id of this node.
@@ -65,26 +111,36 @@ public final class ClientBalancer {
 
     /// Reports this node's clients. Call it every [#INTERVAL].
     ///
-    /// @param redirect receives this node's address and its moves, if there are any, on any thread
-    public void report(int clients, BiConsumer<String, ClientMoves> redirect) {
+    /// @param redirect receives this node's load and its moves, if there are any, on any thread
+    public void report(int clients, BiConsumer<ClientLoad, ClientMoves> redirect) {
         Optional<ClientLoad> own = ownLoad.apply(clients);
         fitRounds = own.isPresent() ? fitRounds + 1 : 0;
         if (fitRounds >= WARM_UP_ROUNDS) {
             ClientLoad load = own.orElseThrow();
-            rpc.call(
-                    coordinator.getAsInt(),
-                    REPORT,
-                    load,
+            Consumer<Optional<ClientMoves>> done =
                     response ->
                             response.filter(moves -> moves.count() > 0)
-                                    .ifPresent(moves -> redirect.accept(load.address(), moves)));
+                                    .ifPresent(moves -> redirect.accept(load, moves));
+            Mode current = mode.get();
+            if (current == Mode.BY_COUNT) {
+                rpc.call(coordinator.getAsInt(), REPORT, load, done);
+            } else {
+                rpc.call(
+                        coordinator.getAsInt(),
+                        REPORT_WEIGHT,
+                        new WeightedLoad(load, current == Mode.HAND_OVER),
+                        done);
+            }
         }
     }
 
-    private synchronized ClientMoves onReport(int node, ClientLoad load) {
+    private synchronized ClientMoves onReport(int node, WeightedLoad own, int maxCount) {
         long now = clock.nanoTime();
-        reports.put(node, new Report(load, now));
+        reports.compute(node, (_, _) -> own.handsOver() ? null : new Report(own.load(), now));
         reports.values().removeIf(report -> now - report.arrivedNanos() > REPORT_TTL_NANOS);
-        return ClientMoves.plan(load, reports.values().stream().map(Report::load).toList());
+        List<ClientLoad> all = reports.values().stream().map(Report::load).toList();
+        return own.handsOver()
+                ? ClientMoves.handOver(own.load(), all)
+                : ClientMoves.plan(own.load(), all, maxCount);
     }
 }

@@ -9,6 +9,7 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -19,6 +20,8 @@ import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -34,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Plugs the service registry into the node. Its state is stored in the raft groups of kind
 /// `SERVICES`.
@@ -131,6 +135,7 @@ public final class RegistryDomain implements Domain {
                                         registryGroups
                                                 .leaders()
                                                 .getOrDefault(RegistryService.PROTECTION_GROUP, -1),
+                                () -> balancingMode(groups.nodeId()),
                                 clients -> clientLoad(groups.nodeId(), clients)));
         context.services().register(ServiceRegistry.class, registry);
         context.services().register(RegistryService.class, registry);
@@ -145,6 +150,26 @@ public final class RegistryDomain implements Domain {
                                 context.services().get(ServiceRuntime.class)));
     }
 
+    /// Clients belong on the nodes with the role `services`, if there are any.
+    private ClientBalancer.Mode balancingMode(int self) {
+        ClusterMembers members =
+                context.services()
+                        .find(ClusterManager.class)
+                        .map(ClusterManager::members)
+                        .orElse(ClusterMembers.NONE);
+        if (context.placement().placement().level() < FormatLevel.V0_4
+                || !(members.byNode().get(self) instanceof ClusterMember own)) {
+            return ClientBalancer.Mode.BY_COUNT;
+        }
+        Predicate<ClusterMember> hasRole =
+                member -> member.roles().isIn(NodePool.shared(NodeRole.SERVICES));
+        return own.isDrained()
+                        || (!hasRole.test(own)
+                                && members.byNode().values().stream().anyMatch(hasRole))
+                ? ClientBalancer.Mode.HAND_OVER
+                : ClientBalancer.Mode.BY_WEIGHT;
+    }
+
     /// Returns this node's load, unless it should neither take nor redirect clients.
     private Optional<ClientLoad> clientLoad(int self, int clients) {
         ClusterMember member =
@@ -153,7 +178,7 @@ public final class RegistryDomain implements Domain {
                         .map(cluster -> cluster.members().byNode().get(self))
                         .orElse(null);
         if (member == null
-                || member.isDrained()
+                || (member.isDrained() && balancingMode(self) == ClientBalancer.Mode.BY_COUNT)
                 || !context.settings().isOn(REBALANCE_KEY)
                 || context.placement().placement().level() < FormatLevel.V0_3
                 || !registryGroups.isCurrent()) {

@@ -257,6 +257,10 @@ public final class RegistrySession {
                         .allMatch(registration -> manager.findUnchanged(registration).isPresent());
     }
 
+    public synchronized int instanceCount() {
+        return desired.size();
+    }
+
     /// Ends the session and leaves its instances registered, because another session renews them.
     public void leave() {
         List<InstanceKey> existing;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /// Runs the balancers of a cluster in virtual time. A redirected client arrives one round later.
 class ClientBalancerTest {
@@ -28,6 +29,7 @@ class ClientBalancerTest {
     private InProcessNodes link;
     private int[] clients;
     private int coordinator = 1;
+    private IntFunction<ClientBalancer.Mode> modes = _ -> ClientBalancer.Mode.BY_COUNT;
 
     private void start(int size) {
         link = new InProcessNodes(clock, size);
@@ -39,6 +41,7 @@ class ClientBalancerTest {
                             clock,
                             new PeerRpc(link.link(node + 1)),
                             () -> coordinator,
+                            () -> modes.apply(node),
                             count ->
                                     unfit.contains(node)
                                             ? Optional.empty()
@@ -84,6 +87,25 @@ class ClientBalancerTest {
         assertThat(counts.getMax() - counts.getMin()).isLessThanOrEqualTo(Math.max(4, mean / 10));
         coordinator = 2;
         assertThat(run(20)).isZero();
+    }
+
+    @Test
+    void drainedNodeHandsOverAllClientsEvenToFullerNodes() {
+        start(3);
+        modes = node -> node == 0 ? ClientBalancer.Mode.HAND_OVER : ClientBalancer.Mode.BY_WEIGHT;
+        clients = new int[] {3, 500, 97};
+        run(60);
+        assertThat(clients[0]).isZero();
+        assertThat(clients[1]).isBetween(285, 315);
+    }
+
+    @Test
+    void clientThatWouldOverloadItsTargetStays() {
+        ClientLoad source = new ClientLoad(1, "", 1_000);
+        ClientLoad target = new ClientLoad(2, "", 200);
+        ClientMoves moves = ClientMoves.plan(source, List.of(source, target), Integer.MAX_VALUE);
+        assertThat(moves.targetsFor(400, source)).containsExactly(target);
+        assertThat(moves.targetsFor(401, source)).isEmpty();
     }
 
     @Test

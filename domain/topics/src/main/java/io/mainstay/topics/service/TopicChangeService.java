@@ -11,6 +11,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -256,7 +258,9 @@ final class TopicChangeService {
     private CompletableFuture<Result<TopicView>> provisionAndCreate(
             TopicChange.Create create, List<List<Integer>> assignment) {
         return provisioner
-                .ensureGroups(create.replicationFactor())
+                .ensureGroups(
+                        create.replicationFactor(),
+                        new NodePool(NodeRole.TOPICS, QualifiedName.namespaceOf(create.name())))
                 .handle(
                         (factor, failure) ->
                                 failure == null

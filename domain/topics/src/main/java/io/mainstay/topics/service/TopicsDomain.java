@@ -168,8 +168,10 @@ public final class TopicsDomain implements Domain {
                         data.partitions(),
                         brokers::remoteEndpoints,
                         replicas,
-                        factor ->
-                                context.services().get(GroupProvisioner.class).ensureGroups(factor),
+                        (factor, pool) ->
+                                context.services()
+                                        .get(GroupProvisioner.class)
+                                        .ensureGroups(factor, pool),
                         (factor, nodes) ->
                                 context.services()
                                         .get(AssignedGroupProvisioner.class)

@@ -1,8 +1,11 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.topics.api.TopicView;
 
 import java.util.ArrayList;
@@ -56,6 +59,7 @@ final class PartitionPlacer {
         groups.addAll(
                 placement.choose(
                         factor,
+                        new NodePool(NodeRole.TOPICS, QualifiedName.namespaceOf(topic)),
                         partitions - before.size(),
                         group ->
                                 byGroup.getOrDefault(group, 0L)

@@ -104,7 +104,7 @@ final class SimulatedBroker {
                         data.partitions(),
                         others::remoteEndpoints,
                         new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT, null),
-                        _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR),
+                        (_, _) -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR),
                         (_, _) -> CompletableFuture.completedFuture(1),
                         new PreferredLeaderElector(
                                 host.groups(), directory, () -> PLACEMENT, rpc, platform.clock()));

@@ -399,6 +399,12 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         }
     }
 
+    /// Returns the number of its instances and subscriptions. Any thread, where it may be stale.
+    int size() {
+        return subscriptions.size()
+                + (session instanceof RegistrySession current ? current.instanceCount() : 0);
+    }
+
     /// Sends a Redirect frame, and returns `false` if the client cannot move now.
     boolean redirect(byte[] frame) {
         RegistrySession current = followsRedirects ? session : null;

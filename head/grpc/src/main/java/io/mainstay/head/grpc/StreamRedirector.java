@@ -2,15 +2,18 @@ package io.mainstay.head.grpc;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.balance.ClientBalancer;
+import io.mainstay.registry.balance.ClientLoad;
 import io.mainstay.registry.balance.ClientMoves;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntUnaryOperator;
 
 /// Chooses the streams that are redirected to other nodes. A client that stays is asked again after
 /// a growing backoff, because it may be unable to reach them. Confined to the head's ticker thread.
@@ -45,27 +48,35 @@ final class StreamRedirector {
         if (now - lastReportNanos >= ClientBalancer.INTERVAL.toNanos()) {
             lastReportNanos = now;
             attempts.keySet().retainAll(streams);
-            long leaving =
-                    attempts.values().stream()
-                            .filter(attempt -> now - attempt.atNanos() < HANDOVER_NANOS)
-                            .count();
-            balancer.report(
-                    Math.max(0, streams.size() - (int) leaving),
-                    (address, moves) -> pendingMoves.set(() -> redirect(address, moves)));
+            int load =
+                    streams.stream()
+                            .filter(
+                                    stream ->
+                                            !(attempts.get(stream) instanceof Attempt last)
+                                                    || now - last.atNanos() >= HANDOVER_NANOS)
+                            .mapToInt(RegistryStream::size)
+                            .map(balancer.weightOf())
+                            .sum();
+            balancer.report(load, (own, moves) -> pendingMoves.set(() -> redirect(own, moves)));
         }
     }
 
-    private void redirect(String ownAddress, ClientMoves moves) {
-        byte[] frame = RegistryFrameMapper.redirect(ownAddress, moves.targets());
+    private void redirect(ClientLoad own, ClientMoves moves) {
+        IntUnaryOperator weightOf = balancer.weightOf();
         long now = clock.nanoTime();
         int remaining = moves.count();
+        int redirected = 0;
         for (RegistryStream stream : streams) {
             Attempt last = attempts.get(stream);
+            int weight = weightOf.applyAsInt(stream.size());
+            List<ClientLoad> targets = moves.targetsFor(weight, own);
             if ((last == null || now - last.atNanos() >= last.backoffNanos())
-                    && stream.redirect(frame)) {
+                    && !targets.isEmpty()
+                    && stream.redirect(RegistryFrameMapper.redirect(own.address(), targets))) {
                 long backoff = 2 * (last == null ? HANDOVER_NANOS : last.backoffNanos());
                 attempts.put(stream, new Attempt(now, Math.min(MAX_BACKOFF_NANOS, backoff)));
-                if (--remaining == 0) {
+                remaining -= weight;
+                if (remaining <= 0 || ++redirected == ClientMoves.MAX_COUNT) {
                     return;
                 }
             }

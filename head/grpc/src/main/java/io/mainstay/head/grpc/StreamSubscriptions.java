@@ -6,15 +6,15 @@ import io.mainstay.registry.push.PushSubscription;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /// The subscriptions of one [RegistryStream], by service name in upper case. Not thread-safe.
 final class StreamSubscriptions {
 
     private final PushEngine push;
-    private final Map<String, PushSubscription> byService = new HashMap<>();
+    private final Map<String, PushSubscription> byService = new ConcurrentHashMap<>();
 
     StreamSubscriptions(PushEngine push) {
         this.push = push;
@@ -57,6 +57,11 @@ final class StreamSubscriptions {
         if (byService.remove(service) instanceof PushSubscription removed) {
             removed.close();
         }
+    }
+
+    /// Any thread.
+    int size() {
+        return byService.size();
     }
 
     void onReady() {

@@ -89,6 +89,7 @@ final class GrpcFixture implements AutoCloseable {
                                 platform.clock(),
                                 new PeerRpc(RpcTransport.STANDALONE),
                                 () -> -1,
+                                () -> ClientBalancer.Mode.BY_WEIGHT,
                                 _ -> Optional.empty()),
                         new AccessAuthenticator(access, false),
                         platform,

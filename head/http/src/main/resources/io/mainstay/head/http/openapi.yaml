@@ -5104,6 +5104,8 @@ components:
         leaving: { type: boolean, description: Whether the node is being replaced or removed. }
         excluded: { type: boolean, description: Whether the node takes no data replicas because an operator moved them off it. }
         zone: { type: string }
+        roles: { type: array, items: { type: string }, description: The features for which the node is reserved; absent if it has all roles. }
+        namespace: { type: string, description: "The namespace for which the node is reserved, if any." }
         release: { type: string }
     ClusterGroup:
       description: "A raft group, as reported by all its replicas."

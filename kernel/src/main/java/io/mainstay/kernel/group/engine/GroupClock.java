@@ -36,8 +36,8 @@ public class GroupClock {
 
     private volatile Anchor anchor;
 
-/// Whether the anchor is from an entry that may have been old when it arrived. Guarded by this.
-private boolean isUnconfirmed;
+    /// Whether the anchor is from an entry that may have been old when it arrived. Guarded by this.
+    private boolean isUnconfirmed;
 
     public GroupClock(Clock clock) {
         this.clock = clock;
@@ -58,11 +58,12 @@ private boolean isUnconfirmed;
         long at = clock.nanoTime();
         boolean isTrusted = clock.isTrusted();
         long now = now(last, at, soleVoter);
-if (isUnconfirmed && isTrusted) {
-// Elected before its leader has confirmed the time, so it starts like a restarted replica.
-now = Math.max(now, wallNanos());
-isUnconfirmed = false;
-}
+        if (isUnconfirmed && isTrusted) {
+            // Elected before its leader has confirmed the time, so it starts like a restarted
+            // replica.
+            now = Math.max(now, wallNanos());
+            isUnconfirmed = false;
+        }
         anchor = new Anchor(now, at, last.continuous || isTrusted);
         return TimeUnit.NANOSECONDS.toMillis(now);
     }
@@ -93,11 +94,15 @@ isUnconfirmed = false;
     }
 
     /// Whether this process has seen a live leader timestamp.
-boolean isContinuous() { return anchor.continuous; }
+    boolean isContinuous() {
+        return anchor.continuous;
+    }
 
-synchronized void setUnconfirmed(boolean value) { isUnconfirmed = value; }
+    synchronized void setUnconfirmed(boolean value) {
+        isUnconfirmed = value;
+    }
 
-/// Returns this node's wall clock.
+    /// Returns this node's wall clock.
     long wallNanos() {
         return TimeUnit.MILLISECONDS.toNanos(clock.wallMs());
     }

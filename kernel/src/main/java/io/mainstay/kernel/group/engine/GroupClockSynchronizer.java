@@ -29,10 +29,14 @@ final class GroupClockSynchronizer {
 
     /// See [GroupClock#onEntryApplied].
     void onEntryApplied(long timestampMs, boolean live) {
-        long beforeMs = group.timeMs(); boolean isFirst = live && !group.time.isContinuous();
+        long beforeMs = group.timeMs();
+        boolean isFirst = live && !group.time.isContinuous();
         group.time.onEntryApplied(timestampMs, live);
         if (isBehind(beforeMs)) {
-            mayLag = true; if (isFirst) { group.time.setUnconfirmed(true); }
+            mayLag = true;
+            if (isFirst) {
+                group.time.setUnconfirmed(true);
+            }
         }
         requestTimestamp();
     }
@@ -57,7 +61,10 @@ final class GroupClockSynchronizer {
         if (outcome instanceof ProposalOutcome.Applied) {
             long limitMs = maxRoundTripMs;
             mayLag = roundTripMs > limitMs && isBehind(group.clock.wallMs());
-            if (!mayLag) { group.time.setUnconfirmed(false); } maxRoundTripMs = mayLag ? 2 * limitMs : TOLERANCE_MS;
+            if (!mayLag) {
+                group.time.setUnconfirmed(false);
+            }
+            maxRoundTripMs = mayLag ? 2 * limitMs : TOLERANCE_MS;
         }
         isPending.set(false);
         if (roundTripMs > TOLERANCE_MS) {

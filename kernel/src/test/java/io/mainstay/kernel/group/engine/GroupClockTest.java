@@ -36,13 +36,13 @@ class GroupClockTest {
     }
 
     @Test
-void leaderThatHasOnlyCaughtUpWithOldEntriesStartsAtThePresent() {
-time.onEntryApplied(10 * HOUR - 20_000, true);
-time.setUnconfirmed(true);
-assertThat(time.nextTimestamp(false)).isEqualTo(10 * HOUR);
-}
+    void leaderThatHasOnlyCaughtUpWithOldEntriesStartsAtThePresent() {
+        time.onEntryApplied(10 * HOUR - 20_000, true);
+        time.setUnconfirmed(true);
+        assertThat(time.nextTimestamp(false)).isEqualTo(10 * HOUR);
+    }
 
-@Test
+    @Test
     void timeKeepsAdvancingAfterALeaderWithAFastClock() {
         time.onEntryApplied(11 * HOUR, true);
         advance(MINUTE);

@@ -1,8 +1,11 @@
 package io.mainstay.messaging.topology.service;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
@@ -35,23 +38,25 @@ public record QueuePlacer(
             return CompletableFuture.completedFuture(
                     new DeclarePlacedQueue(requested, List.of(), request));
         }
+        NodePool wanted = new NodePool(NodeRole.QUEUES, NamespaceName.ofVhost(request.vhost()));
         return provisioner
-                .ensureGroups(requested)
+                .ensureGroups(requested, wanted)
                 .thenApply(
                         factor -> {
                             boolean isLocal =
                                     ReplicaCountRules.isClientLocal(request, vhost, factor);
                             return new DeclarePlacedQueue(
-                                    factor, avoidedGroups(factor, isLocal), request);
+                                    factor, avoidedGroups(factor, wanted, isLocal), request);
                         });
     }
 
     /// Avoids the groups without a leader. For a client-local queue, avoids all that this node does
     /// not lead, if it leads any. Client-local queues with one replica share the first such group,
     /// which makes a transaction over them atomic.
-    private List<Integer> avoidedGroups(int factor, boolean isClientLocal) {
+    private List<Integer> avoidedGroups(int factor, NodePool wanted, boolean isClientLocal) {
         Map<Integer, Integer> leaderByGroup = new TreeMap<>();
-        for (DataGroup group : dataGroups.get().withFactor(factor)) {
+        DataGroups groups = dataGroups.get();
+        for (DataGroup group : groups.withFactor(factor, groups.poolFor(factor, wanted))) {
             leaderByGroup.put(group.id(), leaders.applyAsInt(group.id()));
         }
         boolean staysLocal = isClientLocal && leaderByGroup.containsValue(localNode);

@@ -1,11 +1,14 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
@@ -79,11 +82,17 @@ final class QueueChangeHandler {
         if (!partners.isEmpty()) {
             return declareColocated(partners, factor, offset, request);
         }
+        NodePool pool =
+                groups.poolFor(
+                        factor,
+                        new NodePool(NodeRole.QUEUES, NamespaceName.ofVhost(request.vhost())));
         if (ColocationArgument.isJms(request.arguments())
-                && jmsGroup(request.vhost(), factor) instanceof DataGroup group) {
+                && jmsGroup(request.vhost(), factor, pool) instanceof DataGroup group) {
             return declareInGroup(group.id(), offset, request);
         }
-        if (groups.initialCount() == 1 && factor == DataGroups.DEFAULT_FACTOR) {
+        if (groups.initialCount() == 1
+                && pool.equals(NodePool.GENERAL)
+                && factor == DataGroups.DEFAULT_FACTOR) {
             // With groups.data=1, release 0.2.0 made every transaction over such queues atomic.
             return declareInGroup(GroupKind.DATA.id(1), offset, request);
         }
@@ -91,7 +100,8 @@ final class QueueChangeHandler {
         IntToLongFunction load =
                 group -> state.queues.countIn(group) + (avoided.contains(group) ? AVOIDED_LOAD : 0);
         List<Integer> chosen =
-                groups.choose(factor, 1, load, SlotMap.slotOf(request.vhost(), request.name()));
+                groups.choose(
+                        factor, pool, 1, load, SlotMap.slotOf(request.vhost(), request.name()));
         return chosen.isEmpty()
                 ? new Rejected<>(
                         MessagingError.UNAVAILABLE,
@@ -100,11 +110,12 @@ final class QueueChangeHandler {
     }
 
     /// Returns the group of the virtual host's JMS queues with this factor. The first one joins the scheduled messages, whose group the slot map fixes.
-    private @Nullable DataGroup jmsGroup(String vhost, int factor) {
+    private @Nullable DataGroup jmsGroup(String vhost, int factor, NodePool pool) {
         return Stream.concat(
                         state.queues.allColocatedWith(vhost, QueueView.JMS_COLOCATION).stream()
                                 .map(QueueView::group),
                         Stream.of(slots.get().groupOf(vhost, ScheduledDelivery.EXCHANGE)))
+                .filter(id -> dataGroups.get().poolOf(id).equals(pool))
                 .map(dataGroups.get()::find)
                 .filter(group -> group != null && group.isActive() && group.factor() == factor)
                 .findFirst()

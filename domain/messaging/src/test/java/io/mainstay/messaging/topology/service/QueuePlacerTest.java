@@ -40,7 +40,7 @@ class QueuePlacerTest {
                     2,
                     () -> true,
                     this::dataGroups,
-                    this::ensureGroups,
+                    (factor, _) -> ensureGroups(factor),
                     group -> leaderless.contains(group) ? -1 : groups.get(group).leader());
     private int names;
 

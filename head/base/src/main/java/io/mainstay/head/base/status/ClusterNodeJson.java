@@ -14,6 +14,8 @@ import java.util.Map;
 /// @param drained whether the node leads no raft group until it restarts
 /// @param leaving whether the node is being replaced or removed
 /// @param excluded whether the operator has moved the data replicas off the node
+/// @param roles absent for a node that has all
+/// @param namespace the one for which the node is reserved, if any
 public record ClusterNodeJson(
         int node,
         String name,
@@ -37,4 +39,6 @@ public record ClusterNodeJson(
         @Nullable Boolean leaving,
         @Nullable Boolean excluded,
         @Nullable String zone,
+        @Nullable List<String> roles,
+        @Nullable String namespace,
         @Nullable String release) {}
