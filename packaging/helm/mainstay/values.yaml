@@ -4,6 +4,11 @@ imagePullSecrets: []
 # Number of nodes. Three tolerate the loss of one, and each further node adds capacity.
 # Run `mainstay cluster remove` before you lower it; see docs/operations/kubernetes.md.
 nodes: 1
+# The roles of these nodes; empty for all. See docs/operations/node-roles.md.
+roles: []
+# Further nodes, by the name of their pool. A pool has `nodes`, and `roles` or `namespace`. It may replace
+# storage, storageClass, memory, cpu, config, nodeSelector and tolerations.
+pools: {}
 
 # Password of the first user, admin. Required, but applied only if the node has no users yet.
 firstUserPassword: ""

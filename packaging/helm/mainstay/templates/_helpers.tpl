@@ -17,7 +17,7 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
 {{- end }}
 
 {{- define "mainstay.env" -}}
-{{- $isCluster := gt (int .Values.nodes) 1 -}}
+{{- $isCluster := gt (int (.Main | default .).Values.nodes) 1 -}}
 - name: MAINSTAY_NODE_ID
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 - name: MAINSTAY_NEW_PASSWORD
@@ -35,6 +35,12 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
   valueFrom: {secretKeyRef: {name: {{ include "mainstay.secret" . | quote }}, key: cluster}}
 - name: MAINSTAY_CLUSTER_ZONE
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+{{- end }}
+{{- with .Values.roles }}
+- {name: MAINSTAY_NODE_ROLES, value: {{ join "," . | quote }}}
+{{- end }}
+{{- with .Values.namespace }}
+- {name: MAINSTAY_NODE_NAMESPACE, value: {{ quote . }}}
 {{- end }}
 {{- $config := fromYaml .Values.config }}
 {{- $kafka := $config.kafka | default dict }}

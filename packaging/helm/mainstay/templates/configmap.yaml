@@ -5,10 +5,11 @@ metadata:
   labels: { {{- include "mainstay.labels" . -}} }
 data:
   mainstay.yaml: {{ .Values.config | quote }}
-{{- if gt (int .Values.nodes) 1 }}
+{{- $main := .Main | default . }}
+{{- if gt (int $main.Values.nodes) 1 }}
 {{- $seeds := list }}
-{{- range until (int (min (int .Values.nodes) 9)) }}
-{{- $seeds = append $seeds (printf "%s-%d.%s-nodes" $.Release.Name . $.Release.Name) }}
+{{- range until (int (min (int $main.Values.nodes) 9)) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s-nodes" $main.Release.Name . $main.Release.Name) }}
 {{- end }}
   # These nodes bootstrap the cluster together. Any others join them.
   seeds: {{ join "," $seeds }}

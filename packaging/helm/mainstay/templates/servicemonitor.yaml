@@ -20,11 +20,11 @@ spec:
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
       # The dashboard of kafka_exporter expects the whole cluster under one instance.
       metricRelabelings:
-        - {sourceLabels: [__name__], regex: "kafka_.*", targetLabel: instance, replacement: {{ .Release.Name | quote }}}
+        - {sourceLabels: [__name__], regex: "kafka_.*", targetLabel: instance, replacement: {{ (.Main | default .).Release.Name | quote }}}
 {{- if (.Values.tls).secret }}
       scheme: https
       tlsConfig:
-        serverName: {{ .Release.Name }}.{{ include "mainstay.domain" . }}
+        serverName: {{ (.Main | default .).Release.Name }}.{{ include "mainstay.domain" . }}
 {{- with .Values.serviceMonitor.caKey }}
         ca: {secret: {name: {{ $.Values.tls.secret | quote }}, key: {{ quote . }}}}
 {{- end }}

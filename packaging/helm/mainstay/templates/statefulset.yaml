@@ -2,7 +2,7 @@
 {{- $scheme := ternary "HTTP" "HTTPS" (empty (.Values.tls).secret) -}}
 {{- $antiAffinity := .Values.antiAffinity | default "preferred" -}}
 {{- $zoneSpread := .Values.zoneSpread | default "preferred" -}}
-{{- $isCluster := gt (int .Values.nodes) 1 -}}
+{{- $isCluster := gt (int (.Main | default .).Values.nodes) 1 -}}
 {{- $mayStop := int (ternary 600 .Values.mayStopSeconds (kindIs "invalid" .Values.mayStopSeconds)) -}}
 {{- if not (or .Values.clusterSecret .Values.existingSecret) -}}
 {{- if $isCluster -}}

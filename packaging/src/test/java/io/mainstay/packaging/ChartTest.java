@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,37 @@ class ChartTest {
         assertThat(RenderedChart.of("mainstay").text())
                 .contains(ports.stream().map(port -> "containerPort: " + port + "}").toList())
                 .contains(ports.stream().map(port -> "port: " + port + ", target").toList());
+    }
+
+    @Test
+    void poolHasItsOwnPodsWhichJoinTheMainNodes() throws IOException {
+        RenderedChart chart =
+                RenderedChart.production(
+                        directory,
+                        "roles={services},pools.log.nodes=1,pools.log.roles={topics,queues},pools.log.memory=7Gi");
+        assertThat(chart.all(StatefulSet.class))
+                .extracting("spec.selector")
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+        assertThat(chart.all(ConfigMap.class))
+                .hasSize(2)
+                .allMatch(
+                        map ->
+                                map.getData()
+                                        .get("seeds")
+                                        .startsWith("mainstay-prod-0.mainstay-prod-nodes,"));
+        for (StatefulSet set : chart.all(StatefulSet.class)) {
+            boolean isPool = set.getMetadata().getName().equals("mainstay-prod-log");
+            var container = set.getSpec().getTemplate().getSpec().getContainers().getFirst();
+            assertThat(container.getEnv())
+                    .extracting(variable -> variable.getName() + "=" + variable.getValue())
+                    .contains(
+                            "MAINSTAY_NODE_ROLES=" + (isPool ? "topics,queues" : "services"),
+                            "MAINSTAY_CLUSTER_ADDRESS=$(MAINSTAY_NODE_ID)."
+                                    + set.getSpec().getServiceName());
+            assertThat(container.getResources().getLimits().get("memory").toString().equals("7Gi"))
+                    .isEqualTo(isPool);
+        }
     }
 
     @Test
