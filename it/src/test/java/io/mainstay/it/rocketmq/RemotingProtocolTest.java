@@ -595,10 +595,9 @@ class RemotingProtocolTest {
     }
 
     @Test
-    void severalRetryQueuesAreRejected() throws Exception {
+    void severalRetryQueuesStayAccepted() throws Exception {
         var response = wire.call(200, "", "{'groupName':'wide','retryQueueNums':2}");
-        assertThat(response.getCode()).isNotZero();
-        assertThat(response.getRemark()).contains("retryQueueNums");
+        assertThat(response.getCode()).isZero();
     }
 
     @Test

@@ -134,9 +134,7 @@ final class MetadataCodec {
 
     /// Returns the changes to the group's settings.
     static Map<String, @Nullable String> parseGroup(JsonNode group, GroupConfig current) {
-        require(
-                integer(group, "retryQueueNums", 1) == 1,
-                "retryQueueNums must be 1: a retry topic has one queue");
+        require(integer(group, "retryQueueNums", 1) > 0, "retryQueueNums must be at least 1");
         require(integer(group, "groupSysFlag", 0) == 0, "groupSysFlag must be 0");
         require(group.path("attributes").isEmpty(), "The attributes of a group are not supported");
         RetryDelays delays = parseRetryPolicy(group.path("groupRetryPolicy"));
