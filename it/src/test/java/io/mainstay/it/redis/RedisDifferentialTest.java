@@ -21,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Sends the same seeded commands to a node and to Valkey, and compares each reply and the keyspace
 /// events of each command. `-Depisodes=N` sets the number of episodes per protocol version.
@@ -82,6 +84,29 @@ class RedisDifferentialTest {
             assertThat(BlockingEpisode.run(node.redisPort(), seed))
                     .as("seed %d", seed)
                     .isEqualTo(BlockingEpisode.run(valkey.port(), seed));
+        }
+    }
+
+    @Test
+    void pipelinedSubscriptionsAreConfirmedAsByValkey() throws IOException {
+        List<String> kinds =
+                List.of(
+                        "SUBSCRIBE c",
+                        "SUBSCRIBE c",
+                        "UNSUBSCRIBE c",
+                        "PSUBSCRIBE c",
+                        "PUNSUBSCRIBE c",
+                        "PING ");
+        Random random = new Random(1);
+        String[] commands =
+                Stream.generate(() -> kinds.get(random.nextInt(kinds.size())) + random.nextInt(5))
+                        .limit(300)
+                        .toArray(String[]::new);
+        try (var reference = new RawRedisSocket(valkey.port());
+                var ours = new RawRedisSocket(node.redisPort())) {
+            assertThat(ours.call(commands)).isEqualTo(reference.call(commands));
+            String[] last = {"SUBSCRIBE a", "SUBSCRIBE b", "*x"};
+            assertThat(ours.call(last)).isEqualTo(reference.call(last));
         }
     }
 

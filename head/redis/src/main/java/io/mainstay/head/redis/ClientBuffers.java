@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
+import java.util.function.Predicate;
 
 /// The input and output of one connection, within a budget that all Redis connections share.
 ///
@@ -53,6 +54,11 @@ final class ClientBuffers {
     private int checksWithoutRoom;
     private long countedBytes;
     private long waitingBytes;
+
+    /// The result of decoding a request that [#nextRequestIf] has left.
+    private byte @Nullable [][] peeked;
+
+    private @Nullable RespProtocolException peekFailure;
 
     ClientBuffers(Channel channel, MemoryPool budget, RedisStats stats) {
         this.channel = channel;
@@ -107,7 +113,11 @@ final class ClientBuffers {
 
     /// See [RequestDecoder#next].
     byte @Nullable [][] nextRequest(int maxBytes) throws RespProtocolException {
-        byte[][] request = decoder.next(input, maxBytes);
+        if (peekFailure != null) {
+            throw peekFailure;
+        }
+        byte[][] request = peeked != null ? peeked : decoder.next(input, maxBytes);
+        peeked = null;
         while (request == null && !spool.isEmpty()) {
             append(spool.remove());
             request = decoder.next(input, maxBytes);
@@ -126,6 +136,7 @@ final class ClientBuffers {
     }
 
     void discardInput() {
+        peeked = null;
         spool.forEach(ByteBuf::release);
         spool.clear();
         input.release();
@@ -136,12 +147,27 @@ final class ClientBuffers {
         return input.readableBytes()
                 + decoder.heldBytes()
                 + waitingBytes
+                + (peeked == null ? 0 : RequestDecoder.sizeOf(peeked))
                 + (long) spool.size() * ALLOWANCE_BYTES;
     }
 
     /// Counts the arguments of a server command that has no reply yet.
     void setWaitingBytes(long bytes) {
         waitingBytes = bytes;
+    }
+
+    /// Like [#nextRequest], but leaves a request that is invalid or does not meet the condition.
+    byte @Nullable [][] nextRequestIf(int maxBytes, Predicate<byte[][]> condition) {
+        try {
+            byte[][] request = nextRequest(maxBytes);
+            if (request == null || condition.test(request)) {
+                return request;
+            }
+            peeked = request;
+        } catch (RespProtocolException invalid) {
+            peekFailure = invalid;
+        }
+        return null;
     }
 
     /// Whether to keep reading while no request can start, in order to notice a disconnect.

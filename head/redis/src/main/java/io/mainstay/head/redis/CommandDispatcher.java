@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Authorizes the requests of one connection, and tracks them until they have a reply. It runs server
 /// commands itself. All others go to the keyspace session, which pipelines them and keeps the order
@@ -59,6 +60,9 @@ final class CommandDispatcher {
     private @Nullable Waiting waiting;
     private @Nullable Call deferred;
     private @Nullable Call blocking;
+
+    /// The commands that the deferred one has [joined][#deferNextIf].
+    private final ArrayDeque<Call> joined = new ArrayDeque<>(0);
 
     CommandDispatcher(RedisConnection connection) {
         this.connection = connection;
@@ -133,10 +137,15 @@ final class CommandDispatcher {
         }
     }
 
-    void dispatch(byte[][] args, long nowNanos) {
+    private Call begin(byte[][] args, long nowNanos) {
         Call call = new Call(head.router().route(args), args, nowNanos);
         traffic.onRequest();
         connection.details().onCommand(call.route.name, call.startNanos);
+        return call;
+    }
+
+    void dispatch(byte[][] args, long nowNanos) {
+        Call call = begin(args, nowNanos);
         ServerCommand command = call.route.find(args);
         Reply rejection = rejection(call.route, command, args);
         if (rejection != null) {
@@ -294,9 +303,19 @@ final class CommandDispatcher {
         }
     }
 
+    /// Takes the next request if it has arrived and meets the condition, so that it runs together with the
+    /// deferred command. It must need no other permission. Each gets its own [#finishDeferred], in order.
+    byte @Nullable [][] deferNextIf(Predicate<byte[][]> condition) {
+        byte[][] args = connection.buffers().nextRequestIf(connection.maxRequestBytes(), condition);
+        if (args != null) {
+            joined.add(begin(args, head.clock().nanoTime()));
+        }
+        return args;
+    }
+
     void finishDeferred(@Nullable Reply reply) {
         Call call = Check.present(deferred, "No command is deferred");
-        deferred = null;
+        deferred = joined.poll();
         call.complete(reply);
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.head.redis;
 import static io.mainstay.head.redis.ServerCommand.Allowed.ON_SENTINEL_PORT;
 import static io.mainstay.head.redis.ServerCommand.Allowed.WHILE_SUBSCRIBED;
 
+import io.mainstay.head.redis.wire.RequestDecoder;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.Reply;
@@ -10,10 +11,11 @@ import io.mainstay.keyspace.api.SubscriptionKind;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +23,23 @@ import java.util.stream.Stream;
 /// Subscribing, unsubscribing and `PUBSUB`. `PUBLISH` is a command of the keyspace.
 final class PubSubCommands {
     private static final int MAX_SENTINEL_SUBSCRIPTIONS = 32;
+
+    /// Pipelined changes of subscriptions share one write, up to this size.
+    private static final int MAX_BATCH_BYTES = 32 << 10;
+
+    private record Change(SubscriptionKind kind, boolean subscribes, List<byte[]> names) {
+        /// Returns null for another command, and for one without names.
+        static @Nullable Change parse(byte[][] args) {
+            String name = args.length < 2 ? "" : Replies.keyword(args[0]);
+            for (SubscriptionKind kind : SubscriptionKind.values()) {
+                boolean subscribes = name.equals(prefix(kind) + "subscribe");
+                if (subscribes || name.equals(prefix(kind) + "unsubscribe")) {
+                    return new Change(kind, subscribes, Replies.from(args, 1));
+                }
+            }
+            return null;
+        }
+    }
 
     private PubSubCommands() {}
 
@@ -92,35 +111,73 @@ final class PubSubCommands {
                                             < MAX_SENTINEL_SUBSCRIPTIONS);
             return;
         }
+        startBatch(connection, new Change(kind, true, names));
+    }
+
+    private static void startBatch(RedisConnection connection, Change first) {
+        List<Change> batch = new ArrayList<>(List.of(first));
+        long bytes = 0;
+        while (bytes < MAX_BATCH_BYTES
+                && !connection.isSentinelPort()
+                && connection
+                                .dispatcher()
+                                .deferNextIf(
+                                        next ->
+                                                RequestDecoder.sizeOf(next) < MAX_BATCH_BYTES
+                                                        && Change.parse(next) != null)
+                        instanceof byte[][] args) {
+            batch.add(Objects.requireNonNull(Change.parse(args)));
+            bytes += RequestDecoder.sizeOf(args);
+        }
+        if (batch.stream().anyMatch(Change::subscribes)) {
+            connection
+                    .session()
+                    .whenCurrent(
+                            () -> apply(connection, batch),
+                            error -> fail(connection, batch, error));
+        } else {
+            apply(connection, batch);
+        }
+    }
+
+    private static void apply(RedisConnection connection, List<Change> batch) {
         KeyspaceSession session = connection.session();
-        Consumer<Reply> fail =
-                error -> {
-                    connection.finish(error);
-                    // A client that resubscribes after a reconnect ignores errors, but not a
-                    // disconnect.
-                    connection.drain();
-                };
-        session.whenCurrent(
-                () -> {
-                    Set<Bytes> accepted =
-                            names.stream()
-                                    .takeWhile(name -> session.subscribe(kind, name))
-                                    .map(Bytes::new)
-                                    .collect(Collectors.toSet());
-                    session.replicateSubscriptions(
-                            reply -> {
-                                if (reply instanceof Reply.Failure) {
-                                    fail.accept(reply);
-                                } else {
-                                    addAll(
-                                            connection,
-                                            kind,
-                                            names,
-                                            name -> accepted.contains(new Bytes(name)));
-                                }
-                            });
-                },
-                fail);
+        List<Runnable> confirmations = new ArrayList<>();
+        for (Change change : batch) {
+            if (change.subscribes) {
+                Set<Bytes> accepted =
+                        change.names.stream()
+                                .takeWhile(name -> session.subscribe(change.kind, name))
+                                .map(Bytes::new)
+                                .collect(Collectors.toSet());
+                confirmations.add(
+                        () ->
+                                addAll(
+                                        connection,
+                                        change.kind,
+                                        change.names,
+                                        name -> accepted.contains(new Bytes(name))));
+            } else {
+                change.names.forEach(name -> session.unsubscribe(change.kind, name));
+                confirmations.add(() -> removeAll(connection, change.kind, change.names));
+            }
+        }
+        session.replicateSubscriptions(
+                reply -> {
+                    // If only unsubscribing has failed, the node corrects the counts later.
+                    if (reply instanceof Reply.Failure
+                            && batch.stream().anyMatch(Change::subscribes)) {
+                        fail(connection, batch, reply);
+                    } else {
+                        confirmations.forEach(Runnable::run);
+                    }
+                });
+    }
+
+    private static void fail(RedisConnection connection, List<Change> batch, Reply error) {
+        batch.forEach(_ -> connection.finish(error));
+        // A client that resubscribes after a reconnect ignores errors, but not a disconnect.
+        connection.drain();
     }
 
     private static void addAll(
@@ -152,9 +209,7 @@ final class PubSubCommands {
         if (session == null || names.isEmpty()) {
             removeAll(connection, kind, names);
         } else {
-            names.forEach(name -> session.unsubscribe(kind, name));
-            // After a failure, the node corrects the counts later.
-            session.replicateSubscriptions(_ -> removeAll(connection, kind, names));
+            startBatch(connection, new Change(kind, false, names));
         }
     }
 
