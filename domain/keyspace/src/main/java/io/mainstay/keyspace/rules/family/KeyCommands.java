@@ -41,6 +41,7 @@ import java.util.function.Function;
 final class KeyCommands {
 
     private static final String SAME_OBJECT = "source and destination objects are the same";
+    private static final int MAX_LISTPACK_ELEMENTS = 128;
     private static final int MAX_EMBSTR_BYTES = 44;
 
     /// KEYS allocates nothing for a key that does not match, so it pays less than for a read.
@@ -61,7 +62,14 @@ final class KeyCommands {
         table.add("keys", 2, NONE, KeyCommands::keys, ALL_KEYS);
         table.add("scan", -2, NONE, KeyCommands::scan, ALL_KEYS);
         table.add("randomkey", 1, NONE, (execution, _) -> randomKey(execution), ALL_KEYS);
-        table.add("object|encoding", 3, SECOND, object(value -> Reply.bulk(encoding(value))), FAST);
+        table.add(
+                "object|encoding",
+                3,
+                SECOND,
+                (execution, args) ->
+                        object(value -> Reply.bulk(encoding(value, execution.hasLevel6())))
+                                .run(execution, args),
+                FAST);
         table.add("object|refcount", 3, SECOND, object(_ -> Reply.ONE), FAST);
         table.addHelp("object");
     }
@@ -231,7 +239,7 @@ final class KeyCommands {
     }
 
     /// Returns the name of the most similar encoding of Redis.
-    private static String encoding(Value value) {
+    private static String encoding(Value value, boolean hasLevel6) {
         return switch (value) {
             case StringValue string when string.size() > MAX_EMBSTR_BYTES -> "raw";
             case StringValue string ->
@@ -239,6 +247,9 @@ final class KeyCommands {
             case HashValue hash -> hash.fields().isCompact() ? "listpack" : "hashtable";
             case SetValue set when set.isIntegerSet() -> "intset";
             case SetValue set -> set.members().isCompact() ? "listpack" : "hashtable";
+            case ListValue _, SortedSetValue _
+                    when hasLevel6 && value.size() <= MAX_LISTPACK_ELEMENTS ->
+                    "listpack";
             case ListValue _ -> "quicklist";
             case SortedSetValue _ -> "skiplist";
             case StreamValue _ -> "stream";
