@@ -20,13 +20,13 @@ final class BlockingEpisode {
             List.of(
                     "XREADGROUP GROUP g c# BLOCK 0 STREAMS s >",
                     "XREADGROUP GROUP g c# BLOCK 0 COUNT 1 STREAMS s >",
-                    "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS t >",
+                    "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS s >",
                     "XREADGROUP GROUP g c# BLOCK 0 NOACK STREAMS s >",
                     "XREADGROUP GROUP h c# BLOCK 0 STREAMS s >",
                     "BLPOP l m 0",
                     "BLMOVE l m LEFT RIGHT 0");
 
-    /// Blocks last, because Valkey moves it behind all others when another consumer takes an entry.
+    /// Blocks last, and alone on `t`, because Valkey does not keep its place among the others.
     private static final String TWO_STREAMS =
             "XREADGROUP GROUP g c BLOCK 0 COUNT 2 STREAMS t s > >";
 

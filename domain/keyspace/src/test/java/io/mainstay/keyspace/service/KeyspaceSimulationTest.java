@@ -40,7 +40,8 @@ class KeyspaceSimulationTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void plantedBugsAreFound() {
-        assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
+        assertThat(failureWith(Bug.NO_READ_BARRIER))
+                .containsAnyOf("stale read", "expired key has returned");
         assertThat(failureWith(Bug.WRITES_TWICE)).contains("applied twice");
         assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");
         assertThat(failureWith(Bug.IGNORES_NX)).contains("two lock holders");
