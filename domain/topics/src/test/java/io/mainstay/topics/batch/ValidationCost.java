@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.Random;
 
 /// Prints the cost of [BatchValidator] for each codec, in CPU time of the calling thread. The
-/// results are in `docs/reference/benchmarks.md`.
+/// results are in `docs/internals/benchmarking.md`.
 public final class ValidationCost {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
