@@ -145,11 +145,22 @@ class RedisConnectionTest {
 
     @Test
     void halfClosedClientReceivesItsElement() throws IOException {
-        client.send("RPUSH half-closed a b", "BLPOP half-closed 0");
+        client.send(
+                "RPUSH half-closed a b",
+                "BLPOP half-closed 0",
+                "RPUSH half-closed c",
+                "BLPOP absent 0",
+                "DEL half-closed");
         client.shutdownOutput();
-        assertThat(List.of(client.read(), client.read(), client.read()))
-                .containsExactly(":2", "*2 half-closed a", RawRedisSocket.CLOSED);
-        assertThat(other.call("LRANGE half-closed 0 -1")).isEqualTo("*1 b");
+        assertThat(List.of(client.read(), client.read(), client.read(), client.read()))
+                .containsExactly(":2", "*2 half-closed a", ":2", RawRedisSocket.CLOSED);
+        assertThat(other.call("LRANGE half-closed 0 -1")).isEqualTo("*2 b c");
+    }
+
+    @Test
+    void clusterClientsFindChannelsAndScriptsWithoutKeys() throws IOException {
+        assertThat(client.call("COMMAND INFO ssubscribe")).contains("+pubsub", ":1 :-1 :1");
+        assertThat(client.call("COMMAND GETKEYS EVAL x 0 a")).isEqualTo("*0");
     }
 
     @Test

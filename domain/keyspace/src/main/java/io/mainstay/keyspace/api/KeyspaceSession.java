@@ -31,6 +31,9 @@ public interface KeyspaceSession {
         /// Called when [#hasCapacity] has returned false and should be checked again.
         void onCapacity();
 
+        /// Reports that a command has begun to wait; see [#isBlocked].
+        default void onBlocked() {}
+
         /// Runs `send`, which replies with popped elements.
         ///
         /// @param done called once, with false only if the client cannot have received the reply

@@ -409,6 +409,7 @@ final class SessionPipeline {
                         timeoutReply,
                         this::schedule);
         node.blocked.add(node.replica(), waiter);
+        listener.onBlocked();
     }
 
     private boolean resume(SessionOperation operation) {

@@ -220,7 +220,8 @@ final class CommandDispatcher {
         if (connection.isInSubscriberMode() && !isAllowed(command, Allowed.WHILE_SUBSCRIBED)) {
             return Replies.error(
                     "Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
-                            .formatted(Replies.keyword(args[0])));
+                            .formatted(
+                                    command == null ? Replies.keyword(args[0]) : command.name()));
         }
         if (command != null) {
             return command.acceptsArgumentCount(args.length)

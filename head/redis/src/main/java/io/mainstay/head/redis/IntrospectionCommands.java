@@ -60,14 +60,7 @@ final class IntrospectionCommands {
         router.add(
                 "command|getkeys", -3, (_, args) -> keys(Arrays.copyOfRange(args, 2, args.length)));
         router.serverCommands()
-                .forEach(
-                        command ->
-                                table.add(
-                                        command.name(),
-                                        new Description(
-                                                command.arity(),
-                                                List.of("noscript"),
-                                                KeyPositions.NONE)));
+                .forEach(command -> table.add(command.name(), descriptionOf(command)));
         CommandRouter.TRANSACTION_COMMANDS.forEach(
                 (name, arity) ->
                         table.add(
@@ -84,6 +77,15 @@ final class IntrospectionCommands {
                                 table.add(
                                         spec.name(),
                                         new Description(spec.arity(), flags(spec), spec.keys())));
+    }
+
+    private static Description descriptionOf(ServerCommand command) {
+        return new Description(
+                command.arity(),
+                command.name().endsWith("subscribe")
+                        ? List.of("pubsub", "noscript")
+                        : List.of("noscript"),
+                command.name().matches("s(un)?subscribe") ? KeyPositions.ALL : KeyPositions.NONE);
     }
 
     private void add(String name, Description description) {
@@ -143,7 +145,8 @@ final class IntrospectionCommands {
             return Replies.error("Invalid arguments specified for command");
         }
         List<byte[]> keys = spec.keys().keysOf(command);
-        return keys.isEmpty()
+        boolean runsScript = spec.family().equals("scripting") && spec.keys().countAt() > 0;
+        return keys.isEmpty() && !runsScript
                 ? Replies.error("The command has no key arguments")
                 : new Reply.Array(keys.stream().map(Reply::bulk).toList());
     }

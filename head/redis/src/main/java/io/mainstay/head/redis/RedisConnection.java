@@ -238,7 +238,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
             isAdvancing = false;
         }
         buffers.encoder().flush();
-        if (hasInputEnded && (needsInput || dispatcher.hasBlockingCommand())) {
+        if (hasInputEnded && (needsInput || (session != null && session.isBlocked()))) {
             drain();
         }
         if (state != State.OPEN) {
@@ -268,7 +268,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     /// Returns whether all complete requests have started.
     private boolean startRequests() throws RespProtocolException {
         long sliceStartNanos = 0;
-        while (state == State.OPEN && channel.isActive() && buffers.isWritable() && checkAccess()) {
+        while (state == State.OPEN
+                && !isProbing
+                && channel.isActive()
+                && buffers.isWritable()
+                && checkAccess()) {
 
             if (dispatcher.startWaiting()) {
                 continue;
@@ -346,8 +350,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
             send.run();
             return;
         }
-        // No further command may start while the probe holds the output.
-        drain();
+
         isProbing = true;
         channel.pipeline()
                 .addLast(
@@ -413,6 +416,13 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
         }
         LOG.info("Disconnecting Redis subscriber {}: {}", channel.remoteAddress(), reason);
         drain();
+    }
+
+    @Override
+    public void onBlocked() {
+        if (hasInputEnded) {
+            schedule();
+        }
     }
 
     @Override
