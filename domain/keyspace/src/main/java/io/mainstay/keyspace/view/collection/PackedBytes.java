@@ -1,5 +1,8 @@
 package io.mainstay.keyspace.view.collection;
 
+import org.jspecify.annotations.Nullable;
+
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -13,6 +16,32 @@ public final class PackedBytes {
     /// Half of G1's smallest region, less an array's header.
     public static final int MAX_FLAT_BYTES = (512 << 10) - 64;
 
+    /// A large element. Thread-safe.
+    static final class Chunks {
+        final byte[][] arrays;
+        private final int length;
+
+        /// Shared while it is in use. Otherwise each reply with this element would hold its own copy.
+        private WeakReference<byte @Nullable []> joined = new WeakReference<>(null);
+
+        private Chunks(byte[][] arrays, int length) {
+            this.arrays = arrays;
+            this.length = length;
+        }
+
+        private synchronized byte[] join() {
+            if (joined.get() instanceof byte[] shared) {
+                return shared;
+            }
+            ByteBuffer copy = ByteBuffer.allocate(length);
+            for (byte[] chunk : arrays) {
+                copy.put(chunk);
+            }
+            joined = new WeakReference<>(copy.array());
+            return copy.array();
+        }
+    }
+
     private PackedBytes() {}
 
     public static Object pack(byte[] bytes) {
@@ -24,26 +53,15 @@ public final class PackedBytes {
             int from = i * CHUNK_BYTES;
             chunks[i] = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + CHUNK_BYTES));
         }
-        return chunks;
+        return new Chunks(chunks, bytes.length);
     }
 
-    /// Copies a large element.
+    /// May copy a large element. The caller must not modify the result.
     public static byte[] unpack(Object packed) {
-        if (packed instanceof byte[] flat) {
-            return flat;
-        }
-        ByteBuffer joined = ByteBuffer.allocate(length(packed));
-        for (byte[] chunk : (byte[][]) packed) {
-            joined.put(chunk);
-        }
-        return joined.array();
+        return packed instanceof byte[] flat ? flat : ((Chunks) packed).join();
     }
 
     public static int length(Object packed) {
-        if (packed instanceof byte[] flat) {
-            return flat.length;
-        }
-        byte[][] chunks = (byte[][]) packed;
-        return (chunks.length - 1) * CHUNK_BYTES + chunks[chunks.length - 1].length;
+        return packed instanceof byte[] flat ? flat.length : ((Chunks) packed).length;
     }
 }

@@ -8,6 +8,7 @@ import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamId;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,5 +39,12 @@ class PackedBytesTest {
         assertThat(((Keyed) member).hasKey(bytes, 7)).isTrue();
         assertThat(member.usedBytes()).isEqualTo(76L + length);
         assertThat(StreamEntry.of(new StreamId(1, 1), fields).fields()).isDeepEqualTo(fields);
+    }
+
+    @Test
+    void readersOfALargeElementShareOneCopy() {
+        Object packed = PackedBytes.pack(new byte[1 << 20]);
+        byte[] first = PackedBytes.unpack(packed);
+        assertThat(PackedBytes.unpack(packed)).isSameAs(first);
     }
 }
