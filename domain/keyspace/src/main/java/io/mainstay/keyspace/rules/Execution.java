@@ -399,6 +399,7 @@ public final class Execution extends KeyspaceEditor {
                             isFromEnd,
                             entry.deadlineMs(),
                             version(),
+                            entry.version(),
                             target,
                             isToEnd));
         }
@@ -411,8 +412,17 @@ public final class Execution extends KeyspaceEditor {
 
     /// Records what `XREADGROUP` is about to deliver from an existing stream.
     public void beforeDelivery(byte[] key, StreamValue delivery) {
-        long deadlineMs = Objects.requireNonNull(super.entry(key)).deadlineMs();
-        popped.add(new PoppedElements(key, delivery, false, deadlineMs, version(), null, false));
+        KeyEntry entry = Objects.requireNonNull(super.entry(key));
+        popped.add(
+                new PoppedElements(
+                        key,
+                        delivery,
+                        false,
+                        entry.deadlineMs(),
+                        version(),
+                        entry.version(),
+                        null,
+                        false));
     }
 
     /// Returns the elements of a blocking command; none if it has failed.

@@ -10,6 +10,7 @@ import io.mainstay.keyspace.rules.family.StreamDeliveries;
 import io.mainstay.keyspace.view.ClusterClients;
 import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.PopTicket;
+import io.mainstay.keyspace.view.PopTicketIndex;
 import io.mainstay.keyspace.view.PoppedElements;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.SubscriberIndex;
@@ -64,8 +65,9 @@ final class ClusterClientEditor {
         KeyspaceCommand.Execute execute = command.execute();
         PopTicket old = clients.tickets().find(id);
         if (old != null && !old.popped().isEmpty()) {
-            put(new PopTicket(id, old.request(), withoutFields(old.popped()), "", true));
-            return replyFor(execute, old.popped());
+            List<PoppedElements> served = clients.tickets().elementsOf(old);
+            put(new PopTicket(id, old.request(), served, "", true));
+            return replyFor(execute, served);
         }
         remove(id);
         if (old != null && !old.isWaiting()) {
@@ -76,9 +78,9 @@ final class ClusterClientEditor {
         BlockingWait wait = outcome.blockingWait();
         if (wait == null) {
             // Even if the reply was dropped, so that the node can return the elements.
-            List<PoppedElements> popped = withoutFields(execution.popped());
-            if (!popped.isEmpty() && hasRoomFor(popped)) {
-                onPopped(
+            List<PoppedElements> popped = execution.popped();
+            if (!popped.isEmpty()) {
+                tryHold(
                         id,
                         new PopTicket.Request(
                                 order,
@@ -139,20 +141,6 @@ final class ClusterClientEditor {
         if (!clients.tickets().waits().isEmpty() && !events.isEmpty()) {
             new WaiterDispatcher(machine, this).dispatch(events);
         }
-    }
-
-    /// Whether a ticket may hold these elements. Unlike popped ones, stream entries are copies.
-    boolean hasRoomFor(List<PoppedElements> popped) {
-        return !(popped.getFirst().elements() instanceof StreamValue)
-                || clients.tickets().servedBytes()
-                                + popped.stream()
-                                        .mapToLong(each -> each.elements().usedBytes())
-                                        .sum()
-                        <= machine.memory().maxClientBytes() / 2;
-    }
-
-    private static List<PoppedElements> withoutFields(List<PoppedElements> popped) {
-        return popped.stream().map(PoppedElements::withoutFields).toList();
     }
 
     void release(KeyspaceCommand.ReleaseTickets command) {
@@ -217,15 +205,24 @@ final class ClusterClientEditor {
         return new DatabaseId(ticket.request().namespace(), ticket.request().database());
     }
 
-    void onPopped(
+    /// Gives a ticket its elements. Returns false if they are stream entries for which there is no room:
+    /// unlike popped elements, those free no memory.
+    boolean tryHold(
             PopTicket.Id id,
             PopTicket.Request request,
             List<PoppedElements> popped,
             boolean isClaimed) {
-        put(new PopTicket(id, request, popped, "", isClaimed));
-        for (PoppedElements each : isClaimed ? popped : withoutFields(popped)) {
+        PopTicketIndex tickets =
+                clients.tickets().with(new PopTicket(id, request, popped, "", isClaimed));
+        if (popped.getFirst().elements() instanceof StreamValue
+                && tickets.servedBytes() > machine.memory().maxClientBytes()) {
+            return false;
+        }
+        clients = clients.with(tickets);
+        for (PoppedElements each : Objects.requireNonNull(tickets.find(id)).popped()) {
             clients = clients.with(clients.returnable().with(request, each, machine.nowMs()));
         }
+        return true;
     }
 
     void put(PopTicket ticket) {

@@ -122,12 +122,14 @@ final class WaiterDispatcher {
         List<PoppedElements> popped = execution.popped();
         if (reply instanceof Reply.Failure(String message)) {
             editor.put(new PopTicket(ticket.id(), ticket.request(), List.of(), message, false));
-        } else if (popped.isEmpty() || !editor.hasRoomFor(popped)) {
-            editor.remove(ticket.id());
-        } else {
+        } else if (!popped.isEmpty()
+                && editor.tryHold(ticket.id(), ticket.request(), popped, false)) {
+            // A pop deletes nothing that may return, so the index differs only by this ticket.
+            execution.returnable().setIndex(editor.clients.returnable());
             machine.commit(execution);
-            editor.onPopped(ticket.id(), ticket.request(), popped, false);
             addReadiness(execution.events());
+        } else {
+            editor.remove(ticket.id());
         }
         machine.onWoken(ticket.id());
     }

@@ -44,9 +44,7 @@ public record ClusterClients(
     }
 
     public long usedBytes() {
-        return subscribers.rows().usedBytes()
-                + tickets.byId().usedBytes()
-                + returnable.rows().usedBytes();
+        return subscribers.rows().usedBytes() + tickets.usedBytes() + returnable.rows().usedBytes();
     }
 
     public long revisionOf(long run) {
@@ -98,6 +96,7 @@ public record ClusterClients(
         }
         out.number(tickets.byId().size());
         tickets.byId().forEach(ticket -> ticket.write(out, drain));
+        tickets.unclaimed().write(out, drain);
         returnable.write(out, drain);
     }
 
@@ -121,7 +120,8 @@ public record ClusterClients(
                 master,
                 runs,
                 subscribers,
-                tickets,
+                new PopTicketIndex(
+                        tickets.byId(), tickets.waits(), UnclaimedEntries.read(in, hasher)),
                 ReturnableIndex.read(in, hasher));
     }
 }

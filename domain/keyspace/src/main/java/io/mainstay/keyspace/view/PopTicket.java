@@ -48,6 +48,15 @@ public record PopTicket(
             List<byte[]> keys,
             byte[] group) {}
 
+    PopTicket withoutFields() {
+        return new PopTicket(
+                id,
+                request,
+                popped.stream().map(PoppedElements::withoutFields).toList(),
+                error,
+                isClaimed);
+    }
+
     public boolean isWaiting() {
         return popped.isEmpty() && error.isEmpty();
     }

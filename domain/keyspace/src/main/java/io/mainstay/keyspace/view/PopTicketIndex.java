@@ -9,9 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /// All [PopTicket]s by id, and the waiting ones by key in the order in which they blocked. Immutable.
-public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> waits) {
+public record PopTicketIndex(
+        CountedTree<PopTicket> byId, CountedTree<Wait> waits, UnclaimedEntries unclaimed) {
     public static final PopTicketIndex EMPTY =
-            new PopTicketIndex(CountedTree.empty(), CountedTree.empty());
+            new PopTicketIndex(CountedTree.empty(), CountedTree.empty(), UnclaimedEntries.EMPTY);
 
     /// @param usedBytes its share of the ticket's heap
     public record Wait(byte[] key, PopTicket ticket, long usedBytes) implements Weighted {
@@ -76,7 +77,16 @@ public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> wait
 
     /// Returns the heap of the tickets that have stopped waiting.
     public long servedBytes() {
-        return byId.usedBytes() - waits.usedBytes();
+        return usedBytes() - waits.usedBytes();
+    }
+
+    long usedBytes() {
+        return byId.usedBytes() + unclaimed.rows().usedBytes();
+    }
+
+    /// Returns the whole elements of a served ticket, which itself has only the IDs of stream entries.
+    public List<PoppedElements> elementsOf(PopTicket served) {
+        return served.popped().stream().map(unclaimed::withFields).toList();
     }
 
     public List<Wait> waitsIn(String namespace, int database) {
@@ -98,12 +108,25 @@ public record PopTicketIndex(CountedTree<PopTicket> byId, CountedTree<Wait> wait
             }
         }
         return new PopTicketIndex(
-                byId.put(other -> other.id().compareTo(ticket.id()), ticket), changed);
+                byId.put(
+                        other -> other.id().compareTo(ticket.id()),
+                        ticket.isWaiting() ? ticket : ticket.withoutFields()),
+                changed,
+                unclaimedWithout(ticket.id())
+                        .count(ticket.isClaimed() ? List.of() : ticket.popped(), 1));
     }
 
     public PopTicketIndex without(PopTicket.Id id) {
         return new PopTicketIndex(
-                byId.remove(ticket -> ticket.id().compareTo(id)), waitsWithout(id));
+                byId.remove(ticket -> ticket.id().compareTo(id)),
+                waitsWithout(id),
+                unclaimedWithout(id));
+    }
+
+    private UnclaimedEntries unclaimedWithout(PopTicket.Id id) {
+        return find(id) instanceof PopTicket old && !old.isClaimed()
+                ? unclaimed.count(old.popped(), -1)
+                : unclaimed;
     }
 
     private CountedTree<Wait> waitsWithout(PopTicket.Id id) {

@@ -97,15 +97,21 @@ public record StreamGroup(
         return with(pending, consumers.put(other -> other.name.compareTo(consumer.name), consumer));
     }
 
-    /// Removes a consumer and its pending entries.
+    /// Removes a consumer and its pending entries. Returned ones pass to another consumer, if there is one.
     public StreamGroup withoutConsumer(Consumer consumer) {
-        CountedTree<Pending> rest = pending;
-        StreamGroup group = this;
+        StreamGroup rest =
+                with(pending, consumers.remove(other -> other.name.compareTo(consumer.name)));
         for (StreamId id : consumer.pending) {
-            rest = rest.remove(entry -> entry.id.compareTo(id));
-            group = group.withoutReturned(id);
+            rest =
+                    rest.withoutReturned(id)
+                            .with(
+                                    rest.pending.remove(entry -> entry.id.compareTo(id)),
+                                    rest.consumers);
+            if (isReturned(id) && !rest.consumers.isEmpty()) {
+                rest = rest.withReturned(id, rest.consumers.first().name, consumer.seenMs);
+            }
         }
-        return group.with(rest, consumers.remove(other -> other.name.compareTo(consumer.name)));
+        return rest;
     }
 
     public int countPendingBefore(StreamId id) {

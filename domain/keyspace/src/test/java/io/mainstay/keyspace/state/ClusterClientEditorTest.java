@@ -219,7 +219,6 @@ class ClusterClientEditorTest {
         "dead, XDEL s 1, 3",
         "dead, XAUTOCLAIM s g live 0 0, 3",
         "dead, XREADGROUP GROUP g dead STREAMS s 0, 3",
-        "dead, XGROUP DELCONSUMER s g dead, 3",
         "dead NOACK, XGROUP SETID s g $, 3",
         "dead, XGROUP SETID s g 0, 1 2 3",
         "dead, XGROUP CREATE s other 0, 1 3"
@@ -245,13 +244,35 @@ class ClusterClientEditorTest {
     }
 
     @Test
-    void entryForManyGroupsIsNotCopiedBeyondTheLimit() {
+    void returnedEntryOutlivesItsConsumer() {
+        call("XGROUP CREATE s g 0 MKSTREAM");
+        pop(2, 1, read("dead"));
+        call("XADD s 1 f v");
+        call("XADD s 2 f v");
+        call(read("live"));
+        abandon(2, 1);
+        assertThat(call("XGROUP DELCONSUMER s g dead")).isEqualTo(0L);
+        assertThat(idsIn(call(read("live")))).isEqualTo("1");
+    }
+
+    @Test
+    void entryBeyondTheTicketsLimitIsReadByTheConsumersNode() {
+        call("XGROUP CREATE s g 0 MKSTREAM");
+        pop(2, 1, read("c"));
+        call("XADD s 1 f " + "v".repeat((int) machine.memory().maxClientBytes()));
+        assertThat(machine.frozenState().clients().usedBytes()).isZero();
+        assertThat(idsIn(pop(2, 1, read("c")))).isEqualTo("1");
+    }
+
+    @Test
+    void entryForManyGroupsIsHeldOnceAndSurvivesATrim() {
         String read = "XREADGROUP GROUP %d c BLOCK 0 STREAMS s >";
         for (int group = 1; group <= 40; group++) {
             call("XGROUP CREATE s " + group + " 0 MKSTREAM");
             pop(2, group, read.formatted(group));
         }
         call("XADD s 1 f " + "v".repeat(50_000));
+        call("XADD s MAXLEN 1 2 f v");
         assertThat(machine.frozenState().clients().usedBytes())
                 .isLessThan(machine.memory().maxClientBytes());
         for (int group = 1; group <= 40; group++) {

@@ -346,8 +346,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     public void deliver(Runnable send, Consumer<Boolean> done) {
         buffers.encoder().flush();
         if (!hasInputEnded || !channel.isActive()) {
-            done.accept(channel.isActive());
             send.run();
+            buffers.encoder().flush();
+            // A client whose reply does not fit the pool is disconnected before its end.
+            done.accept(channel.isActive());
             return;
         }
 

@@ -156,12 +156,9 @@ final class StreamGroupCommands {
             return Reply.ZERO;
         }
         execution.budget().chargeWrites(consumer.pending().size());
-        save(
-                execution,
-                args,
-                stream.withGroup(group.withoutConsumer(consumer)),
-                "xgroup-delconsumer");
-        return Reply.of(consumer.pending().size());
+        StreamGroup rest = group.withoutConsumer(consumer);
+        save(execution, args, stream.withGroup(rest), "xgroup-delconsumer");
+        return Reply.of(group.pending().size() - rest.pending().size());
     }
 
     private static Reply acknowledge(Execution execution, Arguments args) {
