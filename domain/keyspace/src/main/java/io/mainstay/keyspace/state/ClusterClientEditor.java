@@ -26,6 +26,9 @@ final class ClusterClientEditor {
             new Reply.Failure(
                     "OOM the blocked commands of all clients fill their share of the heap");
 
+    private static final Reply ALREADY_CLAIMED =
+            new Reply.Failure("ERR internal error: the command has already claimed its elements");
+
     private record Returned(DatabaseId database, PoppedElements elements) {}
 
     private final KeyspaceMachine machine;
@@ -64,6 +67,9 @@ final class ClusterClientEditor {
                                 command.run().node(), clients.revisionOf(id.run()), false));
         KeyspaceCommand.Execute execute = command.execute();
         PopTicket old = clients.tickets().find(id);
+        if (old != null && old.isClaimed()) {
+            return CommandOutcome.of(ALREADY_CLAIMED);
+        }
         if (old != null && !old.popped().isEmpty()) {
             List<PoppedElements> served = clients.tickets().elementsOf(old);
             put(new PopTicket(id, old.request(), served, "", true));

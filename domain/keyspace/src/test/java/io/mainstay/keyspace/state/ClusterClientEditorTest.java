@@ -195,6 +195,7 @@ class ClusterClientEditorTest {
         assertThat(idsIn(call(read("late")))).isEqualTo("3");
         assertThat(pop(2, 1, read("second"))).hasToString("[[s, [[2-0, [field, value]]]]]");
         assertThat(idsIn(pop(3, 1, read("first")))).isEqualTo("1");
+        assertThat(pop(3, 1, read("first"))).asString().contains("already claimed");
     }
 
     @Test
