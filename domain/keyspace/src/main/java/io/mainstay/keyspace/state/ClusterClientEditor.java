@@ -67,7 +67,11 @@ final class ClusterClientEditor {
                                 command.run().node(), clients.revisionOf(id.run()), false));
         KeyspaceCommand.Execute execute = command.execute();
         PopTicket old = clients.tickets().find(id);
-        if (old != null && old.isClaimed()) {
+        if (old != null
+                && old.isClaimed()
+                && old.popped().getFirst().elements() instanceof StreamValue) {
+            // The first claim has dropped the fields.
+
             return CommandOutcome.of(ALREADY_CLAIMED);
         }
         if (old != null && !old.popped().isEmpty()) {
