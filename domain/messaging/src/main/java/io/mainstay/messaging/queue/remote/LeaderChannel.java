@@ -57,6 +57,12 @@ final class LeaderChannel {
     /// The leader's known term when the channel opened.
     private int term;
 
+    /// The term of the latest leader that has announced itself to this channel.
+    private int announcedTerm;
+
+    /// Whether the open session has had a response.
+    private boolean isConfirmed;
+
     /// Whether an attempt to open the channel is pending.
     private boolean opening;
 
@@ -179,6 +185,7 @@ final class LeaderChannel {
         }
         opening = false;
         node = leader.node();
+        isConfirmed = false;
         term = leader.term();
         id = manager.register(this);
         send(new SessionRequest.Open(group, previousSessions));
@@ -195,13 +202,19 @@ final class LeaderChannel {
     /// Reopens the channel if it was opened before `newTerm`. Called when a new leader announces
     /// itself.
     ///
+    /// A session that was opened in that term may have arrived before the leader served. Its rejection
+    /// would follow the end of the recovery, so it is reopened too unless it has had a response.
+    ///
     /// @param done runs afterwards
     void onLeaderElected(int newTerm, Runnable done) {
         boolean submitted =
                 execute(
                         () -> {
                             synchronized (this) {
-                                if (id != NOT_OPEN && term < newTerm) {
+                                boolean mayBeRejected =
+                                        !isConfirmed && term == newTerm && announcedTerm < newTerm;
+                                announcedTerm = Math.max(announcedTerm, newTerm);
+                                if (id != NOT_OPEN && (term < newTerm || mayBeRejected)) {
                                     detach();
                                 }
                                 openNow();
@@ -264,6 +277,7 @@ final class LeaderChannel {
         if (id != session) {
             return false;
         }
+        isConfirmed = true;
         if (previousSessions.length > 1) {
             previousSessions = new long[] {id};
         }
