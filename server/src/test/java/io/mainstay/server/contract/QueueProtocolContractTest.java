@@ -156,6 +156,8 @@ class QueueProtocolContractTest {
         assertThat(excess.error).contains("connection limit");
 
         clients.getFirst().socket.closeClientEnd();
+        // An MQTT connection counts until its session is closed, on another thread.
+        awaitClosed(clients.getFirst());
         connect();
     }
 
