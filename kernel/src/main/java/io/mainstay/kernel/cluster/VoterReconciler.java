@@ -119,7 +119,7 @@ final class VoterReconciler {
                     || changing.contains(status.id())) {
                 continue;
             }
-            if (kind == GroupKind.DATA && intent.get().isPresent()) {
+            if (kind.isPlaced() && intent.get().isPresent()) {
                 transferred =
                         transferred || rebalanceLeader(kind, status, stable, now.byNode().values());
                 continue;
@@ -224,7 +224,7 @@ final class VoterReconciler {
             Set<Integer> stable,
             Collection<ClusterMember> members) {
         List<Integer> fit = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
-        Set<Integer> ready = kind == GroupKind.DATA ? caughtUpNodes(group.id(), stable) : stable;
+        Set<Integer> ready = kind.isPlaced() ? caughtUpNodes(group.id(), stable) : stable;
         GroupConstraints constraints =
                 intent.get().map(DataGroups::constraints).orElse(GroupConstraints.NONE);
         List<Integer> serving =

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.controller;
 
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 
@@ -33,6 +34,7 @@ record AssignedGroupSelector(PlanInput input, int factor, List<Integer> nodes) {
                         .filter(
                                 group ->
                                         group.isActive()
+                                                && GroupKind.DATA.has(group.id())
                                                 && group.factor() == factor
                                                 && group.leader() >= 0)
                         .filter(

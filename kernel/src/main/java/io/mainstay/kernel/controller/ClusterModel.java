@@ -50,7 +50,12 @@ final class ClusterModel {
     ClusterModel(PlanInput input) {
         stored = input.intent();
         wantedNodePools =
-                NodePool.withDataGroups(input.nodes().stream().map(PlanInput.Node::roles).toList());
+                Stream.concat(
+                                NodePool.withDataGroups(
+                                        input.nodes().stream().map(PlanInput.Node::roles).toList())
+                                        .stream(),
+                                stored.requestedShards().keySet().stream())
+                        .toList();
         nodePools =
                 Stream.concat(wantedNodePools.stream(), stored.pools().values().stream())
                         .distinct()

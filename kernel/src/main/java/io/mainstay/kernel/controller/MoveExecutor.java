@@ -1,7 +1,6 @@
 package io.mainstay.kernel.controller;
 
 import io.mainstay.kernel.cluster.ClusterMembers;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroup;
@@ -52,7 +51,7 @@ final class MoveExecutor {
     }
 
     void reconcile() {
-        for (RaftGroup replica : groups.hosted(GroupKind.DATA)) {
+        for (RaftGroup replica : groups.hostedPlaced()) {
             RaftGroup.GroupStatus status = replica.status();
             if (status.role() == RaftGroup.Role.LEADER
                     && nextStep(context.intent().find(replica.id()), status.voters()) != null) {

@@ -409,6 +409,11 @@ final class PlacementPlanner {
     }
 
     private long wantedGroups(NodePool pool, int factor, int nodes) {
+        if (pool.groupKind() != GroupKind.DATA) {
+            return factor == DataGroups.DEFAULT_FACTOR
+                    ? input.intent().requestedShards().getOrDefault(pool, 0)
+                    : 0;
+        }
         long full =
                 model.groups.stream()
                         .filter(group -> group.intent.factor() == factor && !group.isReserved())
@@ -431,7 +436,10 @@ final class PlacementPlanner {
 
     private Group newGroup(int factor, NodePool pool, boolean isReserved) {
         return model.add(
-                DataGroup.settled(lastId + 1, factor, List.of(), -1), pool, isReserved, Load.NONE);
+                DataGroup.settled(pool.groupKind().id(1) + lastId, factor, List.of(), -1),
+                pool,
+                isReserved,
+                Load.NONE);
     }
 
     private boolean addGroup(NodePool pool, int factor, int size) {

@@ -151,6 +151,14 @@ public final class PlacementService
         return assignments.ensureGroupOn(factor, nodes);
     }
 
+    /// Has the controller keep at least `count` [shards][DataGroups#shards] in a pool of the role
+    /// `services` or `keys`. Needs format level 6. The caller repeats this until they exist.
+    public void requestShards(NodePool pool, int count) {
+        if (context.intent().requestedShards().getOrDefault(pool, 0) < count) {
+            var _ = submit(new DataGroupCommand.RequestShards(pool, count));
+        }
+    }
+
     /// Returns the nodes that have been down for [PlacementConfig#rebuildAfter].
     public Set<Integer> deadNodes() {
         return deadNodes;

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.controller;
 
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroup;
@@ -128,7 +127,7 @@ final class ReplicaReconciler {
 
     private Set<Integer> obsolete(DataGroups intent) {
         Set<Integer> ids = new TreeSet<>();
-        for (RaftGroup replica : groups.hosted(GroupKind.DATA)) {
+        for (RaftGroup replica : groups.hostedPlaced()) {
             DataGroup group = intent.find(replica.id());
             if (group == null
                     || (group.state() != DataGroup.State.CREATING

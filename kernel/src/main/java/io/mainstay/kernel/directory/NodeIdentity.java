@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -302,7 +303,9 @@ public record NodeIdentity(
     /// @param initialGroups the number of data groups that the cluster was bootstrapped with
     public NodeIdentity hosting(int initialGroups, Collection<Integer> groups) {
         SortedMap<Integer, Uuid> replicas = new TreeMap<>();
-        groups.stream().filter(GroupKind.DATA::has).forEach(id -> replicas.put(id, directoryId));
+        groups.stream()
+                .filter(GroupKind::isPlacedGroup)
+                .forEach(id -> replicas.put(id, directoryId));
         // An older directory has all groups, and keeps its format until it is upgraded.
         return format < FORMAT ? this : withDataReplicas(initialGroups, replicas);
     }
@@ -322,6 +325,7 @@ public record NodeIdentity(
         if (hasKeyspace) {
             groups.add(GroupInfo.of(GroupKind.KEYSPACE.id(1)));
         }
+        groups.sort(Comparator.comparingInt(GroupInfo::id));
         return groups;
     }
 
@@ -332,7 +336,7 @@ public record NodeIdentity(
             case DATA -> !joinsDataGroups();
             case META, SERVICES -> !joined;
             // Its initial voters are written when the replica is added.
-            case KEYSPACE -> false;
+            case KEYSPACE, REGISTRY, KEYS -> false;
         };
     }
 

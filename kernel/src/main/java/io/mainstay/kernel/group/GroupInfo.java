@@ -15,6 +15,10 @@ public record GroupInfo(int id, GroupKind kind) {
         return kind == GroupKind.DATA;
     }
 
+    public boolean isPlaced() {
+        return kind.isPlaced();
+    }
+
     /// The name that users see: `meta`, the number of a data group, or `services 1` and up. The
     /// group for a node's non-durable queues is `memory` (`memory 2` on the second node), and the
     /// one for its durable single-replica queues is `single`.
@@ -23,6 +27,8 @@ public record GroupInfo(int id, GroupKind kind) {
         return switch (kind) {
             case META -> "meta";
             case KEYSPACE -> "keyspace";
+            case REGISTRY -> "registry " + number;
+            case KEYS -> "keys " + number;
             case DATA -> Integer.toString(number);
             case SERVICES -> "services " + number;
             case SCRATCH -> number == 1 ? "memory" : "memory " + number;

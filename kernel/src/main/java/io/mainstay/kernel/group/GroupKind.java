@@ -27,7 +27,11 @@ public enum GroupKind {
     SINGLE(30_001, 39_999),
 
     /// The keys of the Redis protocol. One group, created on first use, with a replica on every node.
-    KEYSPACE(40_001, 40_001);
+    KEYSPACE(40_001, 40_001),
+    /// A shard of the service registry in a large cluster. Placed like a data group.
+    REGISTRY(41_001, 50_999),
+    /// A shard of the Redis keys. Placed like a data group.
+    KEYS(51_001, 60_999);
 
     private final int first;
     private final int last;
@@ -68,6 +72,21 @@ public enum GroupKind {
     /// Whether some kind has such an id.
     public static boolean isKnown(int id) {
         return Arrays.stream(values()).anyMatch(kind -> kind.has(id));
+    }
+
+    /// Whether the placement controller chooses the nodes of each group. These kinds share one
+    /// sequence of numbers.
+    public boolean isPlaced() {
+        return this == DATA || this == REGISTRY || this == KEYS;
+    }
+
+    public static boolean isPlacedGroup(int id) {
+        return DATA.has(id) || REGISTRY.has(id) || KEYS.has(id);
+    }
+
+    /// Whether a group holds Redis keys, and so runs users' scripts.
+    public static boolean holdsKeys(int id) {
+        return KEYSPACE.has(id) || KEYS.has(id);
     }
 
     /// Whether each group of this kind is hosted on one node and never replicated.

@@ -304,6 +304,11 @@ public final class RaftGroups implements AutoCloseable {
         return hosted().stream().filter(group -> group.info().kind() == kind).toList();
     }
 
+    /// Returns the local replicas of the [placed][GroupKind#isPlaced] groups.
+    public List<RaftGroup> hostedPlaced() {
+        return hosted().stream().filter(group -> group.info().isPlaced()).toList();
+    }
+
     /// Returns the ids of groups that had left data but no replica on this node when it started.
     /// Domains that keep files for them must delete those.
     public List<Integer> removedGroupIds() {

@@ -77,4 +77,9 @@ public sealed interface DataGroupCommand {
     @Tag(14)
     @Since(FormatLevel.V0_4)
     record CreateInPool(NodePool pool, Create create) implements DataGroupCommand {}
+
+    /// Asks the controller to keep at least this many [shards][DataGroups#shards] in a pool.
+    @Tag(15)
+    @Since(FormatLevel.V0_4)
+    record RequestShards(NodePool pool, int count) implements DataGroupCommand {}
 }

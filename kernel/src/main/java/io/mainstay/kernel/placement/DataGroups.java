@@ -1,11 +1,14 @@
 package io.mainstay.kernel.placement;
 
+import io.mainstay.kernel.group.GroupKind;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +23,7 @@ import java.util.function.Predicate;
 /// @param byId all groups, including those that are not [active][DataGroup#isActive]
 /// @param initialCount the number of groups that the cluster was bootstrapped with. They have the
 ///     lowest ids and the factor 3, and only they hold hash-routed names
-/// @param lastId the highest id ever used; an id is never used twice
+/// @param lastId the highest [number][GroupKind#number] ever used; a number is never used twice
 /// @param minFactor the lowest replication factor of a new queue or topic; 0 in an upgraded cluster
 ///     until the operator sets one
 /// @param requestedFactors the factors for which groups were requested
@@ -29,6 +32,7 @@ import java.util.function.Predicate;
 /// @param reserved the groups that hold only partitions with a replica assignment
 /// @param large the groups that new queues and partitions avoid because of their size
 /// @param pools by id, for the groups that are not in the [general pool][NodePool#GENERAL]
+/// @param requestedShards the wanted number of [#shards] by pool
 public record DataGroups(
         SortedMap<Integer, DataGroup> byId,
         int initialCount,
@@ -40,7 +44,8 @@ public record DataGroups(
         Set<Integer> reserved,
         Set<Integer> large,
         GroupConstraints constraints,
-        Map<Integer, NodePool> pools) {
+        Map<Integer, NodePool> pools,
+        Map<NodePool, Integer> requestedShards) {
     public static final int DEFAULT_FACTOR = 3;
     public static final int MAX_FACTOR = 5;
 
@@ -57,6 +62,7 @@ public record DataGroups(
         reserved = Collections.unmodifiableSet(new TreeSet<>(reserved));
         large = Collections.unmodifiableSet(new TreeSet<>(large));
         pools = Collections.unmodifiableMap(new TreeMap<>(pools));
+        requestedShards = Collections.unmodifiableMap(new LinkedHashMap<>(requestedShards));
     }
 
     /// Creates groups of which none is reserved, large or constrained.
@@ -79,6 +85,7 @@ public record DataGroups(
                 Set.of(),
                 Set.of(),
                 GroupConstraints.NONE,
+                Map.of(),
                 Map.of());
     }
 
@@ -106,7 +113,14 @@ public record DataGroups(
     public List<DataGroup> withFactor(int factor) {
         return byId.values().stream()
                 .filter(group -> group.isActive() && group.factor() == factor)
-                .filter(group -> !reserved.contains(group.id()))
+                .filter(group -> GroupKind.DATA.has(group.id()) && !reserved.contains(group.id()))
+                .toList();
+    }
+
+    /// Returns the active registry or keys groups of a pool, ordered by id.
+    public List<DataGroup> shards(NodePool pool) {
+        return byId.values().stream()
+                .filter(group -> group.isActive() && poolOf(group.id()).equals(pool))
                 .toList();
     }
 

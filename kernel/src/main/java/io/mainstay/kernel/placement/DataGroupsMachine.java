@@ -24,7 +24,9 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -55,6 +57,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     private final SortedSet<Integer> reserved = new TreeSet<>();
     private final SortedSet<Integer> large = new TreeSet<>();
     private final SortedMap<Integer, NodePool> pools = new TreeMap<>();
+    private final Map<NodePool, Integer> requestedShards = new LinkedHashMap<>();
     private Supplier<GroupConstraints> constraints = () -> GroupConstraints.NONE;
     private int lastCreated;
     private boolean rebalancing;
@@ -104,7 +107,8 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             reserved,
                             large,
                             constraints.get(),
-                            pools);
+                            pools,
+                            requestedShards);
         }
         return applied;
     }
@@ -162,6 +166,9 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             version,
                             group -> group.state() != State.CREATING && !voters.isEmpty(),
                             group -> group.movingTo(voters, leader).settledAs(State.ACTIVE));
+            case DataGroupCommand.RequestShards(NodePool pool, int count) ->
+                    pool.groupKind() != GroupKind.DATA
+                            && requestedShards.merge(pool, count, Math::max) == count;
             case Create create -> create(create);
             case DataGroupCommand.CreateInPool(NodePool pool, Create create) ->
                     create(create) && pools.put(create.group(), pool) == null;
@@ -201,16 +208,17 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
 
     private boolean create(Create create) {
         List<Integer> replicas = create.replicas();
-        if (create.group() <= lastId()
-                || !GroupKind.DATA.has(create.group())
+        int id = create.group();
+        if (!GroupKind.isPlacedGroup(id)
+                || GroupKind.of(id).number(id) <= lastId()
                 || !replicas.contains(create.leader())) {
             return false;
         }
-        lastCreated = create.group();
+        lastCreated = GroupKind.of(id).number(id);
         groups.put(
-                lastCreated,
+                id,
                 new DataGroup(
-                        lastCreated,
+                        id,
                         create.factor(),
                         State.CREATING,
                         1,
@@ -264,14 +272,15 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
         DataGroup.CODEC.writeAll(out, groups.values());
         out.flag(rebalancing);
-        if (!pools.isEmpty()) {
+        if (writtenVersion() > 1) {
             out.number(pools.size());
             pools.forEach((id, pool) -> POOL.write(out.number(id), pool));
         }
-        if (!reserved.isEmpty() || !large.isEmpty()) {
+        if (!reserved.isEmpty() || !large.isEmpty() || !requestedShards.isEmpty()) {
             FieldCodec.INT.writeAll(out, reserved);
             FieldCodec.INT.writeAll(out, large);
         }
+        requestedShards.forEach((pool, count) -> POOL.write(out.number(count), pool));
         sink.write(out.finish());
     }
 
@@ -303,6 +312,11 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
             reserved.addAll(FieldCodec.INT.readAll(in));
             large.addAll(FieldCodec.INT.readAll(in));
         }
+        requestedShards.clear();
+        while (in.hasMore()) {
+            int count = (int) in.number();
+            requestedShards.put(POOL.read(in), count);
+        }
         applied = null;
     }
 
@@ -313,7 +327,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
 
     @Override
     public int writtenVersion() {
-        return pools.isEmpty() ? 1 : SNAPSHOT_VERSION;
+        return pools.isEmpty() && requestedShards.isEmpty() ? 1 : SNAPSHOT_VERSION;
     }
 
     @Override

@@ -31,7 +31,7 @@ public record HostReport(
 
     /// Returns a replica's value in [#lastTerms], or -1.
     public static int lastTermWithoutLeader(RaftGroup replica) {
-        return replica.info().isData()
+        return replica.info().isPlaced()
                         && !replica.hasLiveLeader()
                         && replica.status().role() != RaftGroup.Role.FENCED
                 ? replica.lastEntryTerm()

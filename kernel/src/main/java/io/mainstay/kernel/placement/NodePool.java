@@ -1,6 +1,7 @@
 package io.mainstay.kernel.placement;
 
 import io.mainstay.common.codec.Encoded;
+import io.mainstay.kernel.group.GroupKind;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +19,15 @@ public record NodePool(NodeRole role, String namespace) {
 
     public static NodePool shared(NodeRole role) {
         return new NodePool(role, "");
+    }
+
+    /// Returns the kind of the raft groups that are placed in this pool.
+    public GroupKind groupKind() {
+        return switch (role) {
+            case SERVICES -> GroupKind.REGISTRY;
+            case KEYS -> GroupKind.KEYS;
+            case QUEUES, TOPICS, GATEWAY -> GroupKind.DATA;
+        };
     }
 
     /// Returns the pool that takes this one's data: itself, else the shared one of its role, else the general one.

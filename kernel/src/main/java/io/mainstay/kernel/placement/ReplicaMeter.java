@@ -34,7 +34,7 @@ final class ReplicaMeter {
         long added = Math.max(0, received - receivedBytes);
         sampledAt = nowNanos;
         receivedBytes = received;
-        if (!hasVoted && replica.info().isData()) {
+        if (!hasVoted && replica.info().isPlaced()) {
             hasVoted = isVoter();
             return added;
         }

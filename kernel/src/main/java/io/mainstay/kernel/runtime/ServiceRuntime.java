@@ -134,7 +134,7 @@ public final class ServiceRuntime implements AutoCloseable {
     /// Whether requests should use this local replica. A replica of a data group that is not a voter
     /// is still catching up, or is about to be removed. One with a full disk or a fault is behind.
     public boolean isServing(RaftGroup replica) {
-        return !replica.info().isData()
+        return !replica.info().isPlaced()
                 || (!replica.isRemoved()
                         && !replica.isOutOfSpace()
                         && !replica.isOutdated()

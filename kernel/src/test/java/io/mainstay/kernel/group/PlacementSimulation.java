@@ -518,7 +518,8 @@ final class PlacementSimulation implements SimWorkload {
                 view.reserved(),
                 view.large(),
                 view.constraints(),
-                view.pools());
+                view.pools(),
+                view.requestedShards());
     }
 
     @Override

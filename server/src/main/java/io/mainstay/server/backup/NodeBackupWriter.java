@@ -243,7 +243,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         omitted.forEach(all::remove);
         all.addAll(conversion.newIds().keySet());
         groups.hosted().stream()
-                .filter(group -> isAlone || !group.info().isData())
+                .filter(group -> isAlone || !group.info().isPlaced())
                 .forEach(group -> all.add(group.id()));
         if (!isAlone) {
             // A pinned replica cannot catch up with a snapshot.

@@ -164,7 +164,7 @@ public final class RecoverCommand implements Callable<Integer> {
                                     survivor.lastEntryTime(),
                                     survivor.others().size(),
                                     plan.groupsFrom(survivor).stream()
-                                            .filter(GroupKind.DATA::has)
+                                            .filter(GroupKind::isPlacedGroup)
                                             .toList()));
         }
         print(

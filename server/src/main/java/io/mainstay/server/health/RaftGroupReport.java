@@ -41,6 +41,6 @@ public record RaftGroupReport(
     }
 
     public boolean isDataGroup() {
-        return GroupKind.of(id) == GroupKind.DATA;
+        return GroupKind.isPlacedGroup(id);
     }
 }

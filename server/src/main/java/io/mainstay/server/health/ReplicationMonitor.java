@@ -186,7 +186,7 @@ public record ReplicationMonitor(
                 Metric.of("mainstay.replicas", "Number of data groups with a replica on this node"),
                 () ->
                         directory.localReport().replicas().stream()
-                                .filter(replica -> GroupKind.DATA.has(replica.group()))
+                                .filter(replica -> GroupKind.isPlacedGroup(replica.group()))
                                 .count());
         metrics.gauge(
                 Metric.of(

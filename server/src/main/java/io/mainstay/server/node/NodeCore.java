@@ -526,11 +526,11 @@ public record NodeCore(
     /// Whether the node is of no use while this replica has no leader. That is not so for a data group
     /// that is moving, or that only some of the nodes host, nor for the keyspace.
     private boolean isEssential(RaftGroup replica) {
-        if (!replica.info().isData()) {
+        if (!replica.info().isPlaced()) {
             return replica.info().kind() != GroupKind.KEYSPACE;
         }
         DataGroup group = services.get(DataGroupsMachine.class).view().find(replica.id());
-        if (group == null || !group.isActive()) {
+        if (group == null || !group.isActive() || !replica.info().isData()) {
             return false;
         }
         Set<Integer> members = cluster.members().byNode().keySet();
@@ -547,7 +547,8 @@ public record NodeCore(
                         .allMatch(
                                 group ->
                                         group.status().role().hasLeader()
-                                                && (group.info().isData() || !group.isOutdated()));
+                                                && (group.info().isPlaced()
+                                                        || !group.isOutdated()));
     }
 
     @Override

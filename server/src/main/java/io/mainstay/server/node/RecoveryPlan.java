@@ -71,7 +71,7 @@ public record RecoveryPlan(List<Survivor> survivors) {
     public Set<Integer> groupsFrom(Survivor survivor) {
         Set<Integer> active = Set.copyOf(dataGroups().ids());
         return survivor.inventory.logs().keySet().stream()
-                .filter(id -> !GroupKind.DATA.has(id) || active.contains(id))
+                .filter(id -> !GroupKind.isPlacedGroup(id) || active.contains(id))
                 .filter(id -> sourceOf(id).orElseThrow().equals(survivor))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

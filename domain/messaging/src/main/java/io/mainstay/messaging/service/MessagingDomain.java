@@ -129,7 +129,7 @@ public final class MessagingDomain implements Domain {
         return switch (group.kind()) {
             case META -> List.of(topology);
             case DATA, SCRATCH, SINGLE -> List.of(messaging.machineFor(group));
-            case SERVICES, KEYSPACE -> List.of();
+            case SERVICES, KEYSPACE, REGISTRY, KEYS -> List.of();
         };
     }
 

@@ -81,7 +81,12 @@ class PoisonedGroupTest {
                                         switch (group.kind()) {
                                             case META -> machine;
                                             case DATA -> poisonable(messaging.machineFor(group));
-                                            case SERVICES, SCRATCH, SINGLE, KEYSPACE ->
+                                            case SERVICES,
+                                                    SCRATCH,
+                                                    SINGLE,
+                                                    KEYSPACE,
+                                                    REGISTRY,
+                                                    KEYS ->
                                                     messaging.machineFor(group);
                                         }));
         groups.start();

@@ -103,7 +103,7 @@ public final class RegistryDomain implements Domain {
             case SERVICES -> List.of(registry.machineFor(group));
             // Early releases stored the registry in these groups.
             case DATA -> List.of(new RetiredMachine(MachineId.REGISTRY));
-            case META, SCRATCH, SINGLE, KEYSPACE -> List.of();
+            case META, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS -> List.of();
         };
     }
 

@@ -65,7 +65,8 @@ final class GrpcFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users);
                                     case SERVICES -> List.of(registry.machineFor(group));
-                                    case DATA, SCRATCH, SINGLE, KEYSPACE -> List.of();
+                                    case DATA, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS ->
+                                            List.of();
                                 });
         opened.set(groups);
         groups.start();

@@ -150,7 +150,7 @@ public final class AdminFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users, topologyMachine);
                                     case SERVICES -> List.of(registry.machineFor(group));
-                                    case DATA, SCRATCH, SINGLE, KEYSPACE ->
+                                    case DATA, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS ->
                                             List.of(messaging.machineFor(group));
                                 });
         opened.set(groups);

@@ -111,7 +111,7 @@ final class RabbitFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users, topologyMachine);
                                     case SERVICES -> List.of();
-                                    case DATA, SCRATCH, SINGLE, KEYSPACE ->
+                                    case DATA, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS ->
                                             List.of(messaging.machineFor(group));
                                 });
         groups.start();

@@ -7,7 +7,6 @@ import io.mainstay.kernel.group.FollowerAcks;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.PayloadStore;
@@ -420,7 +419,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         // Data groups are served by their leader, so startup need not wait for a follower that is
         // still catching up.
         return follows
-                && (info.kind() == GroupKind.DATA
+                && (info.isPlaced()
                         || (remoteTail.isFollowing()
                                 ? remoteTail.hasCaughtUp()
                                 : log.hasLeaderHighWatermark()

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
 import io.mainstay.kernel.group.transport.BulkLink;
@@ -305,7 +304,7 @@ final class PeerChannel implements NetworkChannel {
     private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
         var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
         OffsetAndEpoch id = new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch());
-        if (group.info.kind() != GroupKind.DATA) {
+        if (!group.info.isPlaced()) {
             return !group.remoteTail.defersSnapshot(id);
         }
         if (group.installDeferrals.get() > 0) {

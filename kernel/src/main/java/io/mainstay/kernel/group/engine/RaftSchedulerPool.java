@@ -186,14 +186,21 @@ public final class RaftSchedulerPool {
                         () -> runPaused(first, task));
     }
 
-    /// Runs a task while the drivers after shard `held` are paused.
+    /// Runs a task while the other drivers of placed groups are paused, from the one after shard `held`.
     private void runPaused(int held, Runnable task) {
-        if (held == shards.size() - 1) {
+        int shard = (held + 1) % schedulers.size();
+        if (shard == shards.dataShard(1)) {
             task.run();
             return;
         }
-        RaftScheduler next = schedulers.get(held + 1);
-        next.driverSignal.runExclusively(() -> runPaused(held + 1, task));
+        boolean isDataShard = shard != ShardLayout.CONTROL_SHARD && shard < shards.size();
+        if (!isDataShard
+                && hosted.inShard(shard).stream().noneMatch(each -> each.group().info.isPlaced())) {
+            runPaused(shard, task);
+            return;
+        }
+        RaftScheduler next = schedulers.get(shard);
+        next.driverSignal.runExclusively(() -> runPaused(shard, task));
         next.driverSignal.wake();
     }
 

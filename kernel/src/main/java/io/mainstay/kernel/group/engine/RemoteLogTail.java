@@ -124,7 +124,7 @@ final class RemoteLogTail {
     /// Whether the state follows the leader although the log does not. Any thread.
     boolean isFollowing() {
         return isActive
-                && !group.info.isData()
+                && !group.info.isPlaced()
                 && group.clock.nanoTime() - servedAt < OUTDATED_NANOS;
     }
 
@@ -144,7 +144,7 @@ final class RemoteLogTail {
         }
         long now = group.clock.nanoTime();
         int leader = group.leader;
-        if (!group.info.isData()
+        if (!group.info.isPlaced()
                 && !isRequesting
                 && now - nextAt >= 0
                 && leader >= 0

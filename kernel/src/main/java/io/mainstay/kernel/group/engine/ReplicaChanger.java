@@ -136,7 +136,7 @@ public final class ReplicaChanger {
 
     private static void requireDataGroups(Set<Integer> groups) {
         Check.that(
-                groups.stream().allMatch(GroupKind.DATA::has),
+                groups.stream().allMatch(GroupKind::isPlacedGroup),
                 "only replicas of data groups can be added and removed, not %s",
                 groups);
     }

@@ -227,7 +227,7 @@ public final class SnapshotScheduler {
                         Math.min(machines.payloadsNeededFrom(), entryBytes));
         // The state grew by at most the applied log bytes, unless scripts wrote it.
         boolean small =
-                !GroupKind.KEYSPACE.has(group.id())
+                !GroupKind.holdsKeys(group.id())
                         && stateBytes + bytesSinceSnapshot
                                 < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
         FrozenStateAccount replaced = accountFor(started);
@@ -356,7 +356,7 @@ public final class SnapshotScheduler {
                                     tail / 2,
                                     tail + tail / 2));
         }
-        if (GroupKind.KEYSPACE.has(group.id())) {
+        if (GroupKind.holdsKeys(group.id())) {
             // Rewriting a large state must cost less than the journal space that it frees.
             retainedByPayloads = STATE_PER_LOG_BYTE * stateBytes;
         }

@@ -6,10 +6,10 @@ import io.mainstay.kernel.group.GroupKind;
 /// Assigns raft groups to *shards*. A shard is a driver thread, an apply thread and a connection to
 /// each peer. The assignment is local to a process: it is not stored, and nodes may differ in it.
 ///
-/// `meta` and the services groups share the control shard. Their domains rely on that, and share
+/// `meta`, the services groups and the registry groups share the control shard. Their domains rely on that, and share
 /// state between these groups without locks.
 ///
-/// The keyspace group runs users' scripts, so it has a shard to itself. That shard starts on demand,
+/// Groups with Redis keys run users' scripts, so they have their own shard. That shard starts on demand,
 /// and uses the connections of a data shard.
 ///
 /// @param dataShards the number of shards for all other groups; with 0 the control shard runs them
@@ -35,12 +35,14 @@ public record ShardLayout(int dataShards) {
     }
 
     public int shardOf(int group) {
-        return GroupKind.KEYSPACE.has(group) ? keyspaceShard() : linkShardOf(group);
+        return GroupKind.holdsKeys(group) ? keyspaceShard() : linkShardOf(group);
     }
 
     /// Returns the shard whose connections carry a group's frames.
     public int linkShardOf(int group) {
-        return GroupKind.META.has(group) || GroupKind.SERVICES.has(group)
+        return GroupKind.META.has(group)
+                        || GroupKind.SERVICES.has(group)
+                        || GroupKind.REGISTRY.has(group)
                 ? CONTROL_SHARD
                 : dataShard(group);
     }
