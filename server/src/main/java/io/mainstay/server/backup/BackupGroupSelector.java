@@ -66,6 +66,12 @@ final class BackupGroupSelector {
             names.addFirst(
                     "a share of all transactions, row locks, jobs, delayed messages and consumer offsets");
         }
+        if (groups.stream().anyMatch(GroupKind.REGISTRY::has)) {
+            names.addFirst("a share of the service registry");
+        }
+        if (groups.stream().anyMatch(GroupKind.KEYS::has)) {
+            names.addFirst("a share of the Redis keys");
+        }
         return names;
     }
 

@@ -177,7 +177,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private static String describeLoss(RecoveryPlan plan, DataGroup group) {
         Map<Integer, String> names = plan.survivors().getFirst().names();
-        return "- raft group %d, stored on %s, will be %s: its queues and partitions%s%s"
+        return "- raft group %d, stored on %s, will be %s: its %s%s%s"
                 .formatted(
                         group.id(),
                         group.isAdopted()
@@ -186,6 +186,11 @@ public final class RecoverCommand implements Callable<Integer> {
                                         .collect(Collectors.joining(", "))
                                 : "other nodes",
                         plan.sourceOf(group.id()).isPresent() ? "incomplete" : "empty",
+                        switch (GroupKind.of(group.id())) {
+                            case REGISTRY -> "services";
+                            case KEYS -> "Redis keys";
+                            default -> "queues and partitions";
+                        },
                         group.id() <= plan.dataGroups().initialCount()
                                 ? ", its share of transactions, row locks and consumer groups"
                                 : "",

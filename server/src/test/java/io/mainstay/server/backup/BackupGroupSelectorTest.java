@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.real.SystemClock;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,17 @@ class BackupGroupSelectorTest {
                         }
                     },
                     false);
+
+    @Test
+    void shardsNeverCountAsEmpty() {
+        var withoutQueues = new BackupGroupSelector(_ -> List.of(), new SystemClock(), false);
+        DataGroups intent = DataGroups.initial(1);
+
+        assertThat(withoutQueues.contentsOf(intent, List.of(GroupKind.DATA.id(2)))).isEmpty();
+        assertThat(withoutQueues.contentsOf(intent, List.of(GroupKind.REGISTRY.id(2))))
+                .isNotEmpty();
+        assertThat(withoutQueues.contentsOf(intent, List.of(GroupKind.KEYS.id(2)))).isNotEmpty();
+    }
 
     @Test
     void aSingleGroupIsAwaitedUntilItsNodeHasReported() throws IOException {
