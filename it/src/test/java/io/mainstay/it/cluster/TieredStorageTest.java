@@ -8,6 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
@@ -276,6 +277,49 @@ class TieredStorageTest {
             TieredData.consume(node, "cold-queue");
             TieredData.consume(node, "cold-stream");
         }
+    }
+
+    @Test
+    void aBackupInTheStoreIsCheckedAndRestoredInParts() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("old"), settings())) {
+            TieredData.write(node);
+            awaitEvicted(List.of(node));
+        }
+        try (var _ =
+                EmbeddedNode.start(
+                        directory.resolve("old"), settings("backup.object-store=true"))) {
+            Conditions.await("a backup", TIMEOUT, () -> !keys("/backups/").isEmpty());
+        }
+        String lost = keys("/segments/").getFirst();
+        for (int part = 1; part <= 2; part++) {
+            CliRunner.Result restored = restorePart(part, "--data=n" + part + "/data");
+            assertThat(restored.exitCode()).as(restored.toString()).isZero();
+        }
+        try (var cluster = TestCluster.embedded(directory, 2, settings())) {
+            cluster.awaitStatus(
+                    "all parts", status -> Boolean.TRUE.equals(CliJson.member(status, "balanced")));
+            TieredData.readTopic(cluster.node(2));
+            TieredData.consume(cluster.node(1), "cold-queue");
+            TieredData.consume(cluster.node(2), "cold-stream");
+        }
+
+        bucket.delete(lost);
+        assertThat(List.of(restorePart(1, "--check"), restorePart(2, "--check")))
+                .filteredOn(check -> check.exitCode() != 0)
+                .singleElement()
+                .asString()
+                .contains(lost);
+    }
+
+    private CliRunner.Result restorePart(int part, String option) throws Exception {
+        return new CliRunner(directory)
+                .run(
+                        environment(),
+                        "restore",
+                        "--from-object-store",
+                        keys("/backups/").getFirst(),
+                        "--part=" + part + "/2",
+                        option);
     }
 
     @Test

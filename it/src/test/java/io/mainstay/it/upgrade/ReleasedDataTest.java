@@ -3,7 +3,9 @@ package io.mainstay.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /// Opens the data directory of a killed node of each release, and its backup, with all domains in use.
 ///
@@ -50,8 +53,11 @@ class ReleasedDataTest {
         }
     }
 
-    private static NodeProcess start(Path home) {
-        return NodeProcess.start(home, ReleasedData.SETTINGS.toArray(String[]::new));
+    private static NodeProcess start(Path home, String... more) {
+        return NodeProcess.start(
+                home,
+                Stream.concat(ReleasedData.SETTINGS.stream(), Stream.of(more))
+                        .toArray(String[]::new));
     }
 
     @Test
@@ -88,6 +94,43 @@ class ReleasedDataTest {
         facts.put(NodeClients.RESTORED, "true");
         try (NodeProcess node = start(home)) {
             ReleasedData.verify(release, new NodeClients(node, facts));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void backupIsRestoredInParts() throws Exception {
+        for (int part = 1; part <= 2; part++) {
+            CliRunner.Result restore =
+                    new CliRunner(directory)
+                            .run(
+                                    Map.of(),
+                                    "restore",
+                                    "backup",
+                                    "--part=" + part + "/2",
+                                    "--data=n" + part + "/data");
+            assertThat(restore.exitCode()).as(restore.toString()).isZero();
+        }
+        facts.put(NodeClients.RESTORED, "true");
+        try (NodeProcess first = start(directory.resolve("n1"))) {
+            NodeClients clients = new NodeClients(first, facts);
+            String address = TestHost.local().peerAddress();
+            String token =
+                    clients.api("POST", "cluster/invitations", "{'address':'" + address + "'}")
+                            .get("token")
+                            .asString();
+            try (var _ =
+                    start(
+                            directory.resolve("n2"),
+                            "cluster.join=" + address,
+                            "cluster.token=" + token,
+                            "cluster.address=" + TestHost.local().peerAddress())) {
+                Conditions.await(
+                        "all parts",
+                        NodeClients.DEADLINE,
+                        () -> clients.get("cluster").get("balanced").asBoolean());
+                ReleasedData.verify(release, clients);
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /// Serves requests from nodes that have no cluster certificate: seed discovery (which cluster is
 /// this node in?), removal probes (was the sender removed from it?) and joins. Thread-safe.
@@ -49,7 +50,12 @@ final class BootstrapEndpoint {
         try {
             FieldReader in = new FieldReader(request.duplicate());
             if (in.bytes().length == 0) {
-                return in.number() == MembershipCheck.REQUEST_TYPE
+                long type = in.number();
+                if (type == PartJoinRequest.REQUEST_TYPE) {
+                    PartJoinRequest join = PartJoinRequest.CODEC.read(in);
+                    return withJoinHandler(handler -> handler.onPartJoinRequest(join));
+                }
+                return type == MembershipCheck.REQUEST_TYPE
                         ? CompletableFuture.completedFuture(
                                 MembershipCheck.encodeResponse(in, machine.members()))
                         : onDiscoveryRequest(in.bytes());
@@ -57,10 +63,15 @@ final class BootstrapEndpoint {
         } catch (RuntimeException e) {
             return reject("The request is malformed.");
         }
+        return withJoinHandler(handler -> handler.onJoinRequest(request));
+    }
+
+    private CompletionStage<ByteBuffer> withJoinHandler(
+            Function<JoinHandler, CompletionStage<ByteBuffer>> call) {
         JoinHandler handler = joinHandler;
         return handler == null
                 ? reject("The node is starting: " + ClusterJoiner.RETRY_HINT)
-                : handler.onJoinRequest(request);
+                : call.apply(handler);
     }
 
     private CompletionStage<ByteBuffer> onDiscoveryRequest(byte[] nonce) {

@@ -8,6 +8,8 @@ import io.mainstay.kernel.peer.PeerCallException;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -41,6 +43,7 @@ final class ClusterJoiner {
     /// @param own the address at which other nodes reach this one
     /// @param base the node's configuration
     /// @param replicas whether the node wants to host replicas of data groups
+    /// @param part the part of a restore that the directory holds; null if it is empty
     /// @return the configuration with which to open the raft groups
     /// @throws IOException with a user-facing message
     static RaftGroupsConfig join(
@@ -51,7 +54,8 @@ final class ClusterJoiner {
             String release,
             long heapBytes,
             RaftGroupsConfig base,
-            boolean replicas)
+            boolean replicas,
+            @Nullable RestorePart part)
             throws IOException {
         Disk disk = platform.disk();
         String directory = directoryId(platform);
@@ -65,7 +69,11 @@ final class ClusterJoiner {
             throw new IOException(e.getMessage(), e);
         }
         ByteBuffer request =
-                JoinRequest.CODEC.encode(new JoinRequest(token.secret(), member, heapBytes));
+                part == null
+                        ? JoinRequest.CODEC.encode(
+                                new JoinRequest(token.secret(), member, heapBytes))
+                        : new PartJoinRequest(token.secret(), member, heapBytes, part)
+                                .encodeWithType();
         try {
             JoinResponse response =
                     JoinResponse.decode(

@@ -211,7 +211,7 @@ public final class ClusterManager implements AutoCloseable {
             JoinTarget to, String own, RaftGroupsConfig base, boolean replicas) throws IOException {
         RaftGroupsConfig joined =
                 ClusterJoiner.join(
-                        platform, to, name, own, release, memory.heapBytes(), base, replicas);
+                        platform, to, name, own, release, memory.heapBytes(), base, replicas, null);
         addressBook = PeerAddressBook.read(platform.disk());
         keys.load();
         Check.that(keys.hasKeys(), "no keys after joining");
@@ -366,6 +366,9 @@ public final class ClusterManager implements AutoCloseable {
             caManager.rotateIfExpiring(opened);
             enableSeedJoins(opened);
             republishIfOutdated(opened.nodeId());
+        } else if (!known.others().isEmpty()) {
+            // The start may be waiting for leaders that joined while this node was down.
+            opened.meta().awaitReadable(this::onMembersChanged, _ -> {});
         }
     }
 
@@ -526,9 +529,8 @@ public final class ClusterManager implements AutoCloseable {
     private synchronized void saveAddressBook() {
         // Read under the lock: tasks may acquire it in a different order than they were started in.
         ClusterMembers now = machine.members();
-        Map<Integer, String> others = new TreeMap<>();
-        now.byNode().forEach((id, member) -> others.put(id, member.address()));
-        others.remove(Check.present(groups, "raft groups are not open").nodeId());
+        Map<Integer, String> others =
+                now.peerAddressesOf(Check.present(groups, "raft groups are not open").nodeId());
         PeerAddressBook fresh = new PeerAddressBook(addressBook.own(), others, now.names());
         if (fresh.equals(addressBook)) {
             return;

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,6 +73,9 @@ public record ClusterMember(
 
     private static final String NAMESPACE_KEY = "namespace";
 
+    /// The key in `clients` for the [#pendingPart], from format level 6. The node's start clears it.
+    private static final String PART_KEY = "restore-part";
+
     /// The operator's choice of whether a node hosts data replicas.
     public enum ReplicaPreference {
         /// No preference: the first nodes host them, or the nodes that replace those.
@@ -121,6 +125,15 @@ public record ClusterMember(
                 .with(NAMESPACE_KEY, roles.namespace().isEmpty() ? null : roles.namespace());
     }
 
+    /// See [PendingParts].
+    Optional<RestorePart> pendingPart() {
+        return Optional.ofNullable(clients.get(PART_KEY)).map(RestorePart::parse);
+    }
+
+    ClusterMember withPendingPart(RestorePart part) {
+        return with(PART_KEY, part.format());
+    }
+
     /// Whether the node should lead nothing, because it will be stopped or replaced.
     public boolean isDrained() {
         return clients.containsKey(DRAINED_KEY);
@@ -165,6 +178,7 @@ public record ClusterMember(
         listeners.remove(LEADS_KEY);
         listeners.remove(REPLICAS_KEY);
         listeners.remove(HEAP_KEY);
+        listeners.remove(PART_KEY);
         listeners.remove(ROLES_KEY);
         listeners.remove(NAMESPACE_KEY);
         return listeners;

@@ -78,6 +78,15 @@ public record ClusterMembers(
         return names;
     }
 
+    /// Returns the addresses of the members other than `node`, without [placeholders][PendingParts].
+    Map<Integer, String> peerAddressesOf(int node) {
+        Map<Integer, String> addresses = new TreeMap<>();
+        byNode.forEach((id, member) -> addresses.put(id, member.address()));
+        addresses.remove(node);
+        addresses.values().removeIf(String::isEmpty);
+        return addresses;
+    }
+
     /// The lowest format level that all members read.
     public int commonLevel() {
         return byNode.values().stream().mapToInt(ClusterMember::level).min().orElse(0);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -76,6 +75,17 @@ final class JoinHandler {
             return CompletableFuture.failedFuture(
                     new IOException("The join request is malformed."));
         }
+        return onJoinRequest(join, null);
+    }
+
+    CompletionStage<ByteBuffer> onPartJoinRequest(PartJoinRequest request) {
+        return onJoinRequest(
+                new JoinRequest(request.token(), request.member(), request.heapBytes()),
+                request.part());
+    }
+
+    private CompletionStage<ByteBuffer> onJoinRequest(
+            JoinRequest join, @Nullable RestorePart part) {
         byte[] token = join.token();
         ClusterMember member = join.member();
         SharedSecret shared = secret;
@@ -94,8 +104,8 @@ final class JoinHandler {
                                             Math.ceilDiv(neededBytes, 1 << 20))));
         }
         return (knowsSecret
-                        ? inviteAndJoin(member)
-                        : commands.submit(new MemberCommand.Join(JoinToken.hash(token), member)))
+                        ? inviteAndJoin(member, part)
+                        : commands.submit(MemberCommand.join(JoinToken.hash(token), member, part)))
                 .thenComposeAsync(
                         outcome ->
                                 switch (outcome) {
@@ -109,7 +119,14 @@ final class JoinHandler {
 
     /// Invites and joins a node that knows the secret. It replaces any member at the same address,
     /// whose data directory was lost.
-    private CompletionStage<MemberOutcome> inviteAndJoin(ClusterMember member) {
+    private CompletionStage<MemberOutcome> inviteAndJoin(
+            ClusterMember member, @Nullable RestorePart part) {
+        // A seed node retries forever, and would use up the invitations of the others.
+        if (part != null
+                && new PendingParts(machine.members()).findPlace(part, member.directory())
+                        instanceof MemberOutcome.Rejected rejected) {
+            return CompletableFuture.completedFuture(rejected);
+        }
         String token = JoinToken.hash(Secrets.bytes(JoinToken.SECRET_BYTES));
         long expiryMs = groups.meta().timeMs() + INTERNAL_TOKEN_TTL.toMillis();
         return commands.submit(new MemberCommand.Invite(token, expiryMs))
@@ -117,7 +134,7 @@ final class JoinHandler {
                         invited ->
                                 invited instanceof MemberOutcome.Rejected
                                         ? CompletableFuture.completedFuture(invited)
-                                        : commands.submit(new MemberCommand.Join(token, member)))
+                                        : commands.submit(MemberCommand.join(token, member, part)))
                 .thenCompose(
                         joined ->
                                 joined instanceof MemberOutcome.Done(ClusterMember newMember)
@@ -201,14 +218,7 @@ final class JoinHandler {
 
     private CompletionStage<ByteBuffer> buildResponse(ClusterMember joined) {
         ClusterMembers members = machine.members();
-        Map<Integer, String> others = new TreeMap<>();
-        members.byNode()
-                .forEach(
-                        (id, member) -> {
-                            if (id != joined.node()) {
-                                others.put(id, member.address());
-                            }
-                        });
+        Map<Integer, String> others = members.peerAddressesOf(joined.node());
         byte[] secret = members.authority();
         try {
             if (secret == null) {

@@ -8,6 +8,8 @@ import io.mainstay.kernel.group.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /// A cluster membership command in the log of the metadata raft group `meta`. The number and
 /// encoding of a command type never change.
 @Encoded
@@ -66,6 +68,21 @@ public sealed interface MemberCommand {
     @Tag(6)
     @Since(FormatLevel.AUTHORITIES)
     record RotateCa(byte[] certifying, byte @Nullable [] other) implements MemberCommand {}
+
+    /// Replaces all members and invitations, for a restore in parts.
+    @Tag(9)
+    @Since(FormatLevel.V0_4)
+    record ResetMembers(List<ClusterMember> members) implements MemberCommand {}
+
+    /// Like [Join], for a node that replaces the [placeholder][PendingParts] of its part.
+    @Tag(10)
+    @Since(FormatLevel.V0_4)
+    record JoinAsPart(Join join, RestorePart part) implements MemberCommand {}
+
+    static MemberCommand join(String token, ClusterMember member, @Nullable RestorePart part) {
+        Join join = new Join(token, member);
+        return part == null ? join : new JoinAsPart(join, part);
+    }
 
     static MemberCommand leave(int node, boolean onlyIfRedundant) {
         return onlyIfRedundant ? new LeaveIfRedundant(node) : new Leave(node);

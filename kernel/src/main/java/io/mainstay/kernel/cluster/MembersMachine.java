@@ -19,6 +19,8 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.runtime.EncodedCommand;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +76,10 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         return Applied.of(
                 switch (command) {
                     case Invite invite -> invite(invite, timeMs);
-                    case Join join -> join(join, timeMs);
+                    case Join join -> join(join, null, timeMs);
+                    case MemberCommand.JoinAsPart(Join join, RestorePart part) ->
+                            join(join, part, timeMs);
+                    case MemberCommand.ResetMembers(List<ClusterMember> members) -> reset(members);
                     case Started(ClusterMember member) -> start(member);
                     case UpdateIf update -> updateIf(update);
                     case Leave(int node) -> leave(node);
@@ -105,7 +110,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         return new MemberOutcome.Done(NO_MEMBER);
     }
 
-    private MemberOutcome join(Join join, long timeMs) {
+    private MemberOutcome join(Join join, @Nullable RestorePart part, long timeMs) {
         Invitation invitation = state.invitations().get(join.token());
         if (invitation == null || invitation.endMs() <= timeMs) {
             return new MemberOutcome.Rejected(
@@ -116,6 +121,15 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
             return new MemberOutcome.Rejected(
                     "The join token was used by another node: create a new one with 'mainstay cluster invite'.");
         }
+        if (part != null) {
+            MemberOutcome place = new PendingParts(state).findPlace(part, directory);
+            return place instanceof MemberOutcome.Done(ClusterMember placeholder)
+                    ? admit(
+                            join.token(),
+                            invitation,
+                            join.member().withId(placeholder.node()).withPendingPart(part))
+                    : place;
+        }
         if (state.findByDirectory(directory) != null) {
             // A retry after a lost response.
             return start(join.member());
@@ -124,11 +138,25 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
             return new MemberOutcome.Rejected(
                     "The node that joined with this token was removed: create a new token with 'mainstay cluster invite'.");
         }
+        return admit(join.token(), invitation, join.member().withId(state.lastNode() + 1));
+    }
+
+    private MemberOutcome admit(String token, Invitation invitation, ClusterMember member) {
         SortedMap<String, Invitation> open = new TreeMap<>(state.invitations());
-        open.put(join.token(), new Invitation(invitation.endMs(), directory));
-        ClusterMember member = join.member().withId(state.lastNode() + 1);
+        open.put(token, new Invitation(invitation.endMs(), member.directory()));
         state = state.with(open).with(member);
         return new MemberOutcome.Done(member);
+    }
+
+    private MemberOutcome reset(List<ClusterMember> members) {
+        for (int node : state.byNode().keySet()) {
+            if (members.stream().noneMatch(member -> member.node() == node)) {
+                state = state.without(node);
+            }
+        }
+        state = state.with(new TreeMap<>());
+        members.forEach(member -> state = state.with(member));
+        return new MemberOutcome.Done(NO_MEMBER);
     }
 
     private MemberOutcome start(ClusterMember member) {

@@ -36,7 +36,7 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
         }
     }
 
-    /// The type of the discovery request. [MembershipCheck#REQUEST_TYPE] is the other type.
+    /// The type of the discovery request. [BootstrapEndpoint] dispatches on it.
     static final int REQUEST_TYPE = 1;
 
     static final int NONCE_BYTES = 32;

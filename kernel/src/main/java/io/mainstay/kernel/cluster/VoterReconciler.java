@@ -86,7 +86,8 @@ final class VoterReconciler {
     /// Called once a second.
     void reconcile() {
         ClusterMembers now = members.members();
-        if (now.byNode().size() < 2) {
+        // During a restore, the first node is the only one whose address all parts know.
+        if (now.byNode().size() < 2 || !new PendingParts(now).isEmpty()) {
             return;
         }
         long at = clock.nanoTime();

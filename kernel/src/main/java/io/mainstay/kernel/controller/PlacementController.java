@@ -1,5 +1,6 @@
 package io.mainstay.kernel.controller;
 
+import io.mainstay.kernel.cluster.PendingParts;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
@@ -33,7 +34,9 @@ final class PlacementController {
     }
 
     void tick() {
-        if (context.groups.meta().status().role() == RaftGroup.Role.LEADER) {
+        // Until all parts of a restore are there, the first nodes would get too many replicas.
+        if (context.groups.meta().status().role() == RaftGroup.Role.LEADER
+                && new PendingParts(context.probe.members()).isEmpty()) {
             context.start("plan", this::plan);
         }
     }

@@ -449,12 +449,17 @@ public record NodeIdentity(
             bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
             file.read(bytes, 0);
         }
-        String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
+        return decode(bytes.flip(), disk.describe(FILE));
+    }
+
+    /// @param source names the file in error messages
+    public static NodeIdentity decode(ByteBuffer bytes, String source) throws IOException {
+        String text = StandardCharsets.UTF_8.decode(bytes).toString();
         try {
             int format = Integer.parseInt(value(text, "format"));
             if (format > FORMAT_WITH_LEVEL_6) {
                 throw new IOException(
-                        disk.describe(FILE)
+                        source
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
                                 + "; this release reads formats 1 to "
@@ -477,7 +482,7 @@ public record NodeIdentity(
                             : parseReplicas(value(text, DATA_REPLICAS)),
                     text.lines().anyMatch(HAS_KEYSPACE::equals));
         } catch (IllegalArgumentException e) {
-            throw new IOException(disk.describe(FILE) + " is corrupt: " + e.getMessage(), e);
+            throw new IOException(source + " is corrupt: " + e.getMessage(), e);
         }
     }
 

@@ -41,7 +41,8 @@ public interface Domain extends AutoCloseable {
 
     /// Runs after [#start] and before any client is served, if the data directory has lost its
     /// latest changes in a restore or a recovery. Ensures that tokens and ids are not issued twice.
-    /// Durable on return; runs again after a crash.
+    /// Durable on return; runs again after a crash. In a restore in parts it runs only on the first node,
+    /// which has the groups that are not placed, and the first data group.
     default void afterRestore() throws IOException, InterruptedException {}
 
     /// Called once the heads accept connections.

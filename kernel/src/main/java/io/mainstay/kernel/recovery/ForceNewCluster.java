@@ -1,6 +1,8 @@
 package io.mainstay.kernel.recovery;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.cluster.MembersMachine;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.directory.NodeIdentity;
@@ -37,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Turns the data directory of any node into a new cluster with that node as the sole voter. Used
@@ -126,18 +129,30 @@ public final class ForceNewCluster {
                                 end.epoch(), end.offset(), directory.lastEntryTimeMs(group)));
             }
         }
-        return new Inventory(directory.identity, logs, directory.readDataGroups(dataGroups));
+        return new Inventory(directory.identity, logs, directory.readMeta(dataGroups).groups());
     }
 
-    private DataGroups readDataGroups(int defaultCount) throws IOException {
+    /// The kernel's state at the end of the log of `meta`.
+    record MetaState(DataGroups groups, ClusterMembers members) {}
+
+    /// See [#run] for the parameters.
+    static MetaState readMeta(Platform platform, Journal journal, int dataGroups)
+            throws IOException {
+        return new ForceNewCluster(platform, journal).readMeta(dataGroups);
+    }
+
+    private MetaState readMeta(int defaultCount) throws IOException {
         int count = identity.dataGroups() > 0 ? identity.dataGroups() : defaultCount;
         PlacementMachine placement =
                 new PlacementMachine(
                         Placement.initial(count, Math.max(1, identity.serviceGroups())));
         DataGroupsMachine groups =
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
-        DirectoryUpgrade.replayInto(journal, meta(), List.of(placement, groups));
-        return groups.applied();
+        MembersMachine members = new MembersMachine();
+        members.setDataGroups(groups::applied);
+        DirectoryUpgrade.replayInto(journal, meta(), List.of(placement, members, groups));
+        members.publish(0);
+        return new MetaState(groups.applied(), members.members());
     }
 
     /// Rewrites the data directory, which then hosts exactly the active data groups. Durable on return.
@@ -145,9 +160,16 @@ public final class ForceNewCluster {
     /// @param journal the freshly opened journal of a stopped node; the caller closes it
     /// @param dataGroups the number of data groups, if neither the directory nor `meta` records it
     public static void run(Platform platform, Journal journal, int dataGroups) throws IOException {
+        run(platform, journal, dataGroups, Set.of());
+    }
+
+    /// @param remote the placed groups that other nodes of the new cluster host
+    static void run(Platform platform, Journal journal, int dataGroups, Set<Integer> remote)
+            throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
-        DataGroups groups = directory.readDataGroups(dataGroups);
-        for (int id : groups.ids()) {
+        DataGroups groups = directory.readMeta(dataGroups).groups();
+        List<Integer> hosted = groups.ids().stream().filter(id -> !remote.contains(id)).toList();
+        for (int id : hosted) {
             if (!directory.storageByGroup.containsKey(id)) {
                 // The journal may have records of an earlier replica.
                 SnapshotStore.deleteAll(platform.disk(), id);
@@ -161,12 +183,24 @@ public final class ForceNewCluster {
         NodeIdentity newIdentity =
                 directory
                         .identity
-                        .hosting(groups.initialCount(), groups.ids())
+                        .hosting(groups.initialCount(), hosted)
                         .withNewClusterId(platform);
         newIdentity.write(platform.disk());
-        InitialVoters soleVoter = InitialVoters.soleVoter(newIdentity);
         for (GroupStorage group : directory.storageByGroup.values()) {
-            directory.makeSoleVoter(group, soleVoter);
+            directory.makeSoleVoter(group, newIdentity);
+        }
+        journal.flush();
+        journal.sync();
+    }
+
+    /// Makes the directory's node the sole voter of its placed groups only. Durable on return.
+    static void takeOverPlacedGroups(Platform platform, Journal journal) throws IOException {
+        ForceNewCluster directory = new ForceNewCluster(platform, journal);
+        directory.discardFetchedPayloads();
+        for (GroupStorage group : directory.storageByGroup.values()) {
+            if (GroupKind.isPlacedGroup(group.id())) {
+                directory.makeSoleVoter(group, directory.identity);
+            }
         }
         journal.flush();
         journal.sync();
@@ -211,11 +245,12 @@ public final class ForceNewCluster {
         }
     }
 
-    private void makeSoleVoter(GroupStorage group, InitialVoters soleVoter) throws IOException {
+    private void makeSoleVoter(GroupStorage group, NodeIdentity self) throws IOException {
+        InitialVoters soleVoter = InitialVoters.soleVoter(self);
         JournalRaftLog log = group.log();
         log.truncateToLatestSnapshot();
         long end = log.endOffset().offset();
-        if (end == 0 && GroupKind.KEYSPACE.has(group.id())) {
+        if (end == 0 && !self.bootstraps(group.id())) {
             // Its initial snapshot is missing, or names the old voters.
             SnapshotStore.deleteAll(platform.disk(), group.id());
             group.writeInitialSnapshot(SnapshotStore.INITIAL, soleVoter);

@@ -55,7 +55,8 @@ class ClusterJoinerTest {
                                             "test",
                                             0,
                                             RaftGroupsConfig.DEFAULT,
-                                            true))
+                                            true,
+                                            null))
                     .hasMessageContaining("final rejection");
             assertThat(requests).hasValue(2);
         }

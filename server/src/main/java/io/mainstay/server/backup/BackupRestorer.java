@@ -1,5 +1,6 @@
 package io.mainstay.server.backup;
 
+import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
@@ -7,13 +8,16 @@ import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.recovery.ForceNewCluster;
+import io.mainstay.kernel.recovery.PartDirectory;
 import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
@@ -28,7 +32,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,6 +41,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /// Creates a data directory from a backup: the files unchanged, and a new journal with the same
 /// records.
@@ -65,6 +70,10 @@ public final class BackupRestorer {
     private final Content content;
     private final BackupHeader header;
     private final SingleGroupConversion conversion;
+
+    /// Null if the whole backup is restored.
+    private final @Nullable BackupShare share;
+
     private final Set<String> directories = new TreeSet<>(Set.of(""));
     private @Nullable SegmentedJournal journal;
     private Disk.@Nullable File file;
@@ -72,7 +81,9 @@ public final class BackupRestorer {
     private byte[] identity = new byte[0];
     private long unsyncedBytes;
 
-    private BackupRestorer(Platform platform, Content content, BackupHeader header) {
+    private BackupRestorer(
+            Platform platform, Content content, BackupHeader header, @Nullable BackupShare share) {
+        this.share = share;
         this.platform = platform;
         this.disk = platform.disk();
         this.content = content;
@@ -102,8 +113,7 @@ public final class BackupRestorer {
         return readHeader(new BackupFrameReader(backup, name), name);
     }
 
-    private static BackupHeader readHeader(BackupFrameReader frames, String name)
-            throws IOException {
+    static BackupHeader readHeader(BackupFrameReader frames, String name) throws IOException {
         BackupFrame first = frames.next();
         if (first.type() != BackupFrame.Type.HEAD) {
             throw new IOException(name + " does not start with a backup header");
@@ -120,8 +130,41 @@ public final class BackupRestorer {
             throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
         BackupHeader header = readHeader(frames, name);
+        restoreStream(directory, header, frames::transferTo, name, null);
+        return header;
+    }
+
+    /// Like [#restoreInto(Path, InputStream, String)], for one part. Writes nothing of the others.
+    ///
+    /// @param backup a second stream of the backup from which `share` was computed
+    public static void restorePart(
+            Path directory, InputStream backup, String name, BackupShare share) throws IOException {
+        CRC32 crc = new CRC32();
+        BackupFrameReader frames = new BackupFrameReader(new CheckedInputStream(backup, crc), name);
+        Content content =
+                sink -> {
+                    frames.transferTo(sink);
+                    if (crc.getValue() != share.backupChecksum()) {
+                        throw new IOException(name + " was replaced during the restore");
+                    }
+                };
+        restoreStream(
+                directory,
+                readHeader(frames, name),
+                content,
+                "Part %s of %s".formatted(share.part().label(), name),
+                share);
+    }
+
+    private static void restoreStream(
+            Path directory,
+            BackupHeader header,
+            Content content,
+            String name,
+            @Nullable BackupShare share)
+            throws IOException {
         try {
-            restoreInto(directory, header, frames::transferTo, name);
+            restore(directory, header, content, name, share);
         } catch (IOException e) {
             if (!Files.exists(directory.resolve(UNFINISHED_MARKER))) {
                 throw e;
@@ -131,7 +174,6 @@ public final class BackupRestorer {
                             .formatted(e.getMessage(), directory),
                     e);
         }
-        return header;
     }
 
     /// Produces the file and record frames of a backup.
@@ -142,6 +184,16 @@ public final class BackupRestorer {
     /// Like the other `restoreInto`, for frames that are in no file.
     public static void restoreInto(
             Path directory, BackupHeader header, Content content, String name) throws IOException {
+        restore(directory, header, content, name, null);
+    }
+
+    private static void restore(
+            Path directory,
+            BackupHeader header,
+            Content content,
+            String name,
+            @Nullable BackupShare share)
+            throws IOException {
         requireUnused(directory);
         Platform platform = RealPlatform.at(directory);
         try (Closeable lock = platform.disk().tryLock("lock")) {
@@ -152,20 +204,18 @@ public final class BackupRestorer {
             }
             clear(directory);
             long free = platform.disk().usableBytes();
-            if (free < header.bytes()) {
+            long needed = share == null ? header.bytes() : share.bytes() + header.segmentBytes();
+            if (free < needed) {
                 throw new IOException(
                         "%s needs about %,d MB, but the disk of %s has only %,d MB free"
-                                .formatted(
-                                        name,
-                                        header.bytes() / 1_000_000,
-                                        directory,
-                                        free / 1_000_000));
+                                .formatted(name, needed / 1_000_000, directory, free / 1_000_000));
             }
-            new BackupRestorer(platform, content, header).run();
+            new BackupRestorer(platform, content, header, share).run();
         }
     }
 
-    private static void requireUnused(Path directory) throws IOException {
+    /// @throws IOException with a user-facing message if nothing can be restored into the directory
+    public static void requireUnused(Path directory) throws IOException {
         if (Files.exists(directory.resolve(UNFINISHED_MARKER))) {
             return;
         }
@@ -233,19 +283,37 @@ public final class BackupRestorer {
             identityFile.write(ByteBuffer.wrap(identity), 0);
             identityFile.sync();
         }
-        if (header.singleVoter()) {
+        if (share != null) {
+            preparePart(share);
+        } else if (header.singleVoter()) {
             RaftGroups.assignNewClusterId(platform);
         } else {
             forceNewCluster();
         }
-        RestoreMarker.write(disk);
+        if (includes(GroupKind.META.id(1))) {
+            RestoreMarker.write(disk);
+        }
         NewDirectoryMarker.write(disk);
         disk.delete(UNFINISHED_MARKER);
         disk.syncDirectory("");
     }
 
-    /// Drops the other voters of the original cluster, which are not members of the new one.
-    private void forceNewCluster() throws IOException {
+    private boolean includes(int group) {
+        return share == null || share.includes(group);
+    }
+
+    private void preparePart(BackupShare own) throws IOException {
+        own.identity().write(disk);
+        PartDirectory directory = new PartDirectory(platform, header.segmentBytes());
+        if (own.part().isFirst()) {
+            convertSingleGroups();
+            directory.formCluster(own.part(), own.remoteGroups(), VersionCommand.version());
+        } else {
+            directory.prepareJoin(own.part());
+        }
+    }
+
+    private void convertSingleGroups() throws IOException {
         if (!header.converted().isEmpty()) {
             try (SegmentedJournal restored = openJournal()) {
                 ForceNewCluster.appendToMeta(
@@ -254,6 +322,11 @@ public final class BackupRestorer {
                         conversion.toMetaEntry(NodeIdentity.read(disk).nodeId()));
             }
         }
+    }
+
+    /// Drops the other voters of the original cluster, which are not members of the new one.
+    private void forceNewCluster() throws IOException {
+        convertSingleGroups();
         try (SegmentedJournal restored = openJournal()) {
             ForceNewCluster.run(platform, restored, RaftGroupsConfig.DEFAULT.dataGroups());
         }
@@ -284,17 +357,18 @@ public final class BackupRestorer {
     }
 
     private void writeFileChunk(ByteBuffer payload) throws IOException {
-        byte[] encoded = new byte[payload.getShort()];
-        payload.get(encoded);
-        String name = conversion.rename(new String(encoded, StandardCharsets.UTF_8));
-        long position = payload.getLong();
+        BackupFileChunk chunk = BackupFileChunk.decode(payload);
+        String name = conversion.rename(chunk.name());
         if (name.equals(NodeIdentity.FILE)) {
-            identity = new byte[payload.remaining()];
-            payload.get(identity);
+            identity = new byte[chunk.bytes().remaining()];
+            chunk.bytes().get(identity);
             return;
         }
         if (!SAFE_FILE_NAME.matcher(name).matches()) {
             throw new IOException("The backup contains an invalid file name");
+        }
+        if (!includes(BackupFileCopier.groupOf(name))) {
+            return;
         }
         if (!name.equals(fileName)) {
             closeFile();
@@ -302,7 +376,7 @@ public final class BackupRestorer {
             fileName = name;
             directories.add(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
         }
-        Check.present(file, "no file is open").write(payload, position);
+        Check.present(file, "no file is open").write(chunk.bytes(), chunk.position());
     }
 
     private void closeFile() throws IOException {
@@ -317,11 +391,18 @@ public final class BackupRestorer {
 
     private void appendRecord(ByteBuffer payload) throws IOException {
         BackupRecordHeader record = BackupRecordHeader.decode(payload);
+        int group = conversion.rename(record.group());
+        // Votes belong to the node of the backup, whose place only part 1 takes.
+        if (!includes(group)
+                || (record.type() == RecordType.ELECTION_STATE
+                        && !includes(BackupFileCopier.NO_GROUP))) {
+            return;
+        }
         unsyncedBytes += payload.remaining();
         journal()
                 .append(
                         record.type(),
-                        conversion.rename(record.group()),
+                        group,
                         record.baseOffset(),
                         record.lastOffset(),
                         record.epoch(),

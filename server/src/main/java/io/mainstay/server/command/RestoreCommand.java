@@ -9,10 +9,12 @@ import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.real.SystemClock;
 import io.mainstay.server.backup.BackupRestorer;
+import io.mainstay.server.backup.BackupShare;
 import io.mainstay.server.backup.ObjectStoreBackups;
 import io.mainstay.server.backup.TieredObjectsCheck;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
+import io.mainstay.server.node.PartVerifier;
 import io.mainstay.server.node.RestoreVerifier;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
 import io.mainstay.server.objectstore.RetryingObjectStore;
@@ -49,6 +51,7 @@ import java.util.concurrent.TimeUnit;
         footer = {
             "  mainstay restore mainstay.backup --data /srv/mainstay",
             "  sudo -u mainstay mainstay restore /backups/mainstay.backup --config /etc/mainstay/mainstay.yaml",
+            "  mainstay restore mainstay.backup --part 2/5    restore the share of the second of five nodes",
             "  mainstay restore --check mainstay.backup       verify the backup without restoring it",
             "",
             "The restored node belongs to a new cluster: clients start over with it, and changes made after the backup are lost."
@@ -75,6 +78,13 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean fromObjectStore;
 
     @Option(
+            names = "--part",
+            paramLabel = "K/N",
+            description =
+                    "Restores or checks only the share of node K of N new nodes. The other nodes join the one with part 1.")
+    private @Nullable String part;
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
@@ -94,17 +104,32 @@ public final class RestoreCommand implements Callable<Integer> {
         // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         String name = file.toString();
+        PartOption selected = part == null ? null : PartOption.parse(part);
         if (!fromObjectStore && Files.isDirectory(file)) {
             throw new CliException(ExitCode.FAILED, name + " is a directory, not a backup file");
         }
+        if (selected != null
+                && !fromObjectStore
+                && Files.exists(file)
+                && !Files.isRegularFile(file)) {
+            throw new CliException(
+                    ExitCode.FAILED, name + " is not a regular file, and --part reads it twice");
+        }
         try (S3ObjectStore store = fromObjectStore ? openObjectStore() : null;
                 InputStream backup = open(store)) {
-            if (check) {
+            if (selected != null && check) {
+                checkPart(
+                        store, BackupShare.scan(backup, name, selected.number(), selected.count()));
+            } else if (selected != null) {
+                NodeConfig config = options.load();
+                BackupRestorer.requireUnused(config.dataDir());
+                restorePart(
+                        config,
+                        store,
+                        BackupShare.scan(backup, name, selected.number(), selected.count()));
+            } else if (check) {
                 BackupHeader header = BackupRestorer.verify(backup, name);
-                // Release 0.3.0 did not mark such backups.
-                if (header.tiered()
-                        || (header.version().startsWith("0.3.")
-                                && ObjectStoreSettings.isConfigured(options.resolve()))) {
+                if (mayBeTiered(header)) {
                     checkTieredObjects(store);
                 }
                 print(fields(header), "%s is complete: %s".formatted(name, describe(header)));
@@ -118,6 +143,53 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new CliException(ExitCode.NOT_FOUND, "File not found: " + name, missing);
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private boolean mayBeTiered(BackupHeader header) {
+        // Release 0.3.0 did not mark such backups.
+        return header.tiered()
+                || (header.version().startsWith("0.3.")
+                        && ObjectStoreSettings.isConfigured(options.resolve()));
+    }
+
+    private void checkPart(@Nullable S3ObjectStore store, BackupShare share) throws IOException {
+        if (mayBeTiered(share.header())) {
+            try (TemporaryDirectory trial = TemporaryDirectory.create("mainstay-check")) {
+                NodeConfig config = options.loadFor(trial.path());
+                requirePresent(config, writeAndVerify(config, store, share), true);
+            }
+        }
+        print(fields(share), "%s is complete for %s".formatted(file, describe(share)));
+    }
+
+    private void restorePart(NodeConfig config, @Nullable S3ObjectStore store, BackupShare share)
+            throws IOException {
+        Map<String, Object> fields = fields(share);
+        warnOfMissingObjects(config, share.header(), writeAndVerify(config, store, share), fields);
+        fields.put("data", config.dataDir().toString());
+        String next =
+                share.part().isFirst()
+                        ? "Start this node, and run 'mainstay cluster invite' once for each other part."
+                        : "Start this node with the command that 'mainstay cluster invite' prints at the node with part 1.";
+        print(
+                fields,
+                "%s now contains %s.%n%s%nOpen transactions and jobs then call your real services, unless every node has --pause-outgoing-calls."
+                        .formatted(config.dataDir(), describe(share), next));
+    }
+
+    /// Returns the part's segments that are only in the object store.
+    private List<RemoteSegment> writeAndVerify(
+            NodeConfig config, @Nullable S3ObjectStore store, BackupShare share)
+            throws IOException {
+        try (InputStream backup = open(store)) {
+            BackupRestorer.restorePart(config.dataDir(), backup, file.toString(), share);
+        }
+        try {
+            return PartVerifier.verify(config);
+        } catch (IOException e) {
+            throw new IOException(
+                    "The part was restored, but a node cannot start on it: " + e.getMessage(), e);
         }
     }
 
@@ -170,15 +242,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     e);
         }
         Map<String, Object> fields = fields(header);
-        try {
-            requirePresent(config, contents.evictedSegments(), false);
-        } catch (IOException e) {
-            fields.put(
-                    "warning",
-                    ("%s The backup was restored, but its tiered messages cannot be read without their objects. %s"
-                                    .formatted(header.warning(), e.getMessage()))
-                            .strip());
-        }
+        warnOfMissingObjects(config, header, contents.evictedSegments(), fields);
         fields.put("data", config.dataDir().toString());
         fields.put("newCluster", contents.cluster());
         fields.put("queues", contents.queues());
@@ -204,6 +268,22 @@ public final class RestoreCommand implements Callable<Integer> {
                                 resumeNotice(config, contents)));
     }
 
+    private static void warnOfMissingObjects(
+            NodeConfig config,
+            BackupHeader header,
+            List<RemoteSegment> segments,
+            Map<String, Object> fields) {
+        try {
+            requirePresent(config, segments, false);
+        } catch (IOException e) {
+            fields.put(
+                    "warning",
+                    ("%s The backup was restored, but its tiered messages cannot be read without their objects. %s"
+                                    .formatted(header.warning(), e.getMessage()))
+                            .strip());
+        }
+    }
+
     private static String resumeNotice(NodeConfig config, RestoreVerifier.Contents contents) {
         if (contents.openTransactions() == 0 && contents.jobs() == 0) {
             return "";
@@ -216,6 +296,23 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private static String describe(BackupHeader header) {
         return "%s as of %s".formatted(header.node(), header.createdAt());
+    }
+
+    private static String describe(BackupShare share) {
+        return "part %s of %s: %,d raft groups, %,d MB"
+                .formatted(
+                        share.part().label(),
+                        describe(share.header()),
+                        share.placedGroups().size(),
+                        Math.ceilDiv(share.bytes(), 1_000_000));
+    }
+
+    private static Map<String, Object> fields(BackupShare share) {
+        Map<String, Object> fields = fields(share.header());
+        fields.put("part", share.part().label());
+        fields.put("groups", share.placedGroups());
+        fields.put("bytes", share.bytes());
+        return fields;
     }
 
     private static Map<String, Object> fields(BackupHeader header) {

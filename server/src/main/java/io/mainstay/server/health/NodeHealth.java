@@ -255,7 +255,10 @@ public record NodeHealth(
 
     private void checkNodes(List<ProblemJson> problems) {
         for (ClusterMember member : cluster.members().byNode().values()) {
-            if (member.node() != groups.nodeId() && !cluster.isReachable(member.node())) {
+            // A member without an address is a missing part of a restore, see PendingPartsCheck.
+            if (member.node() != groups.nodeId()
+                    && !cluster.isReachable(member.node())
+                    && !member.address().isEmpty()) {
                 problems.add(
                         new ProblemJson(
                                 "node-away",

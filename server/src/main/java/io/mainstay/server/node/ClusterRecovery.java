@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClusterDirectory;
+import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
@@ -41,6 +42,11 @@ public final class ClusterRecovery {
             if (!NodeIdentity.exists(platform.disk())) {
                 throw new NodeStartException(
                         "%s is not the data directory of a node (--data, --from)"
+                                .formatted(directory));
+            }
+            if (RestorePartFile.exists(platform.disk())) {
+                throw new NodeStartException(
+                        "%s holds a part of a restore, which has not joined a cluster yet"
                                 .formatted(directory));
             }
 

@@ -11,8 +11,10 @@ import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.JoinTarget;
 import io.mainstay.kernel.cluster.MetaBootstrap;
+import io.mainstay.kernel.cluster.PartJoiner;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.cluster.SeedNodes;
 import io.mainstay.kernel.controller.PlacementConfig;
 import io.mainstay.kernel.controller.PlacementService;
@@ -41,6 +43,7 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.KeyspaceGroupMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
+import io.mainstay.kernel.recovery.PartDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -120,9 +123,25 @@ public record NodeCore(
     /// @param progress receives the startup steps
     static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress)
             throws IOException {
+        return open(config, services, progress, true);
+    }
+
+    /// Starts only the raft groups, without waiting for them or joining a cluster.
+    static NodeCore openWithoutDomains(NodeConfig config) throws IOException {
+        try (StartupProgressLogger progress = new StartupProgressLogger()) {
+            return open(config, new NodeServices(), progress, false);
+        }
+    }
+
+    private static NodeCore open(
+            NodeConfig config,
+            NodeServices services,
+            StartupProgressLogger progress,
+            boolean startsDomains)
+            throws IOException {
         CloseableStack parts = new CloseableStack();
         try {
-            return open(config, services, parts, progress);
+            return open(config, services, parts, progress, startsDomains);
         } catch (IOException | RuntimeException e) {
             parts.close();
             throw e;
@@ -137,7 +156,8 @@ public record NodeCore(
             NodeConfig config,
             NodeServices services,
             CloseableStack parts,
-            StartupProgressLogger progress)
+            StartupProgressLogger progress,
+            boolean startsDomains)
             throws IOException, InterruptedException {
         Optional<String> problem = DataDirectoryValidator.findProblem(config.dataDir());
         if (problem.isPresent()) {
@@ -164,6 +184,10 @@ public record NodeCore(
         if (!NodeIdentity.exists(platform.disk())) {
             NewDirectoryMarker.write(platform.disk());
         }
+        if (startsDomains && RestorePartFile.exists(platform.disk())) {
+            progress.step("joining the restored cluster");
+            joinAsPart(config, platform);
+        }
         progress.step("reading the journal");
         SegmentedJournal journal =
                 SegmentedJournal.open(
@@ -175,7 +199,7 @@ public record NodeCore(
         ClusterManager cluster =
                 ClusterManager.open(
                         platform,
-                        config.values().isExplicitlySet("node.id") ? config.nodeId() : "",
+                        configuredName(config),
                         VersionCommand.version(),
                         config.values().isOn("peer.enabled"),
                         PeerThreads.of(
@@ -194,11 +218,7 @@ public record NodeCore(
         RaftGroupsConfig effectiveConfig =
                 cluster.join(
                         joinTo(config),
-                        SeedNodes.of(
-                                config.values().list("cluster.nodes"),
-                                config.values().text("cluster.secret"),
-                                peerAddress(config),
-                                DEFAULT_PEER_PORT),
+                        seedNodes(config),
                         peerAddress(config),
                         groupsConfig(
                                 RaftGroups.dataGroups(platform.disk(), config.dataGroups()),
@@ -281,8 +301,10 @@ public record NodeCore(
         NodeCore core =
                 new NodeCore(
                         platform, journal, groups, services, List.copyOf(domains), cluster, parts);
-        StartupRemovalGuard.runGuarded(
-                cluster.removed(), () -> core.startDomains(config, placement, isNew, progress));
+        if (startsDomains) {
+            StartupRemovalGuard.runGuarded(
+                    cluster.removed(), () -> core.startDomains(config, placement, isNew, progress));
+        }
         return core;
     }
 
@@ -478,6 +500,25 @@ public record NodeCore(
         } catch (ExecutionException | TimeoutException e) {
             throw new NodeStartException("Cannot raise the format level: " + e, e);
         }
+    }
+
+    private static void joinAsPart(NodeConfig config, Platform platform) throws IOException {
+        RaftGroupsConfig joined =
+                new PartJoiner(platform, configuredName(config), VersionCommand.version())
+                        .join(joinTo(config), seedNodes(config), peerAddress(config));
+        new PartDirectory(platform, config.journal().segmentBytes()).completeJoin(joined);
+    }
+
+    private static String configuredName(NodeConfig config) {
+        return config.values().isExplicitlySet("node.id") ? config.nodeId() : "";
+    }
+
+    private static @Nullable SeedNodes seedNodes(NodeConfig config) throws IOException {
+        return SeedNodes.of(
+                config.values().list("cluster.nodes"),
+                config.values().text("cluster.secret"),
+                peerAddress(config),
+                DEFAULT_PEER_PORT);
     }
 
     private static @Nullable JoinTarget joinTo(NodeConfig config) throws IOException {

@@ -68,6 +68,7 @@ import io.mainstay.server.health.NodeMetrics;
 import io.mainstay.server.health.NodeOverview;
 import io.mainstay.server.health.NodeStatusProvider;
 import io.mainstay.server.health.PeerNodeStatsService;
+import io.mainstay.server.health.PendingPartsCheck;
 import io.mainstay.server.health.ProcessProbe;
 import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
@@ -205,6 +206,8 @@ public final class ServerNode implements StartedNode {
                         "Corrupt messages keep a raft group from being copied to another node",
                         "Start the group's other replicas, delete the messages, or run 'mainstay cluster accept-damage GROUP'.",
                         core.groups().segments()::blockedTransfers);
+        PendingPartsCheck.register(
+                core.services().get(HealthChecks.class), core.cluster(), core.groups().meta());
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
         core.services().get(TieredStorage.class).registerMetrics(metrics);
         if (tracing != null) {

@@ -6,6 +6,7 @@ import io.mainstay.kernel.host.RaftGroups;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -29,7 +30,8 @@ record StartupReadiness(
         int polls = 0;
         for (int stalledSeconds = 0;
                 !groups.awaitReady(
-                        POLL_INTERVAL, polls++ < GRACE_POLLS ? _ -> true : this::isRequired);
+                                POLL_INTERVAL, polls++ < GRACE_POLLS ? _ -> true : this::isRequired)
+                        || !awaitOwnJoin();
                 stalledSeconds++) {
             long progress = progress();
             if (progress != before || !cluster.describeUnreachable().isEmpty()) {
@@ -41,6 +43,17 @@ record StartupReadiness(
             }
         }
         return true;
+    }
+
+    /// Waits one poll for `meta` to reach this node's join. A restored part leads groups that are
+    /// newer than any earlier state of `meta`.
+    private boolean awaitOwnJoin() throws InterruptedException {
+        if (groups.hasBootstrapped()
+                || groups.directoryId().equals(cluster.members().directoryOf(groups.nodeId()))) {
+            return true;
+        }
+        TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
+        return false;
     }
 
     /// A sole voter depends on no other node.

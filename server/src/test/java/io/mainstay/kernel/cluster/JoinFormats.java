@@ -6,6 +6,7 @@ import io.mainstay.server.golden.GoldenFormat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +42,19 @@ public final class JoinFormats {
                         JoinRequest.class,
                         JoinRequest.CODEC::encode,
                         JoinRequest.CODEC::decode),
+                GoldenFormat.of(
+                        "peer/part-join-request",
+                        PartJoinRequest.class,
+                        PartJoinRequest::encodeWithType,
+                        bytes -> PartJoinRequest.CODEC.read(fields(bytes))),
+                GoldenFormat.of(
+                                "stored/restore-part",
+                                RestorePart.class,
+                                part -> StandardCharsets.UTF_8.encode(part.format()),
+                                bytes ->
+                                        RestorePart.parse(
+                                                StandardCharsets.UTF_8.decode(bytes).toString()))
+                        .withExamples(List.of(new RestorePart(2, 5, "golden"))),
                 GoldenFormat.of(
                         "peer/removal-request",
                         String.class,

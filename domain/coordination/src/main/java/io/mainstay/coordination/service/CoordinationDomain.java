@@ -289,6 +289,8 @@ public final class CoordinationDomain implements Domain {
                                                                 new EnsembleMember(
                                                                         member.address(),
                                                                         member.listeners()))));
+        // The missing parts of a restore have no address yet.
+        nodes.values().removeIf(node -> node.address().isEmpty());
         return nodes;
     }
 
