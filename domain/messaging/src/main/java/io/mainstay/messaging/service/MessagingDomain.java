@@ -36,6 +36,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.platform.LazyWorker;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -45,6 +45,7 @@ import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.WorkerPool;
 

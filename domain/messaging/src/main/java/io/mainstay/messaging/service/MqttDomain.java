@@ -30,6 +30,7 @@ import io.mainstay.messaging.mqtt.service.MqttMemory;
 import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.LazyWorker;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,11 @@
-package io.mainstay.messaging.service;
-
-import io.mainstay.platform.Threads;
-import io.mainstay.platform.WorkerPool;
+package io.mainstay.platform;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
 /// Runs tasks in order on one thread, which starts with the first task. Thread-safe.
-final class LazyWorker implements Executor, AutoCloseable {
+public final class LazyWorker implements Executor, AutoCloseable {
     private final Threads threads;
     private final String name;
 
@@ -17,7 +14,7 @@ final class LazyWorker implements Executor, AutoCloseable {
 
     private boolean closed;
 
-    LazyWorker(Threads threads, String name) {
+    public LazyWorker(Threads threads, String name) {
         this.threads = threads;
         this.name = name;
     }
