@@ -3408,7 +3408,7 @@ export interface Cache {
   keys: number;
 }
 /**
- * The memory of the whole keyspace, and the databases of one namespace.
+ * The memory of all keys on the fullest node, and the databases of one namespace.
  */
 export interface RedisStatus {
   usedBytes: number;
@@ -3438,6 +3438,40 @@ export interface RedisDatabase {
     | "volatile-lrm"
     | "volatile-random"
     | "volatile-ttl";
+}
+/**
+ * The placement of a namespace's Redis keys.
+ */
+export interface RedisShards {
+  /**
+   * The requested number of shards.
+   */
+  count: number;
+  /**
+   * Whether no slots are moving or due to move.
+   */
+  settled: boolean;
+  /**
+   * The reason why slots do not move.
+   */
+  problem?: string;
+  shards: RedisShard[];
+}
+/**
+ * A raft group with some hash slots of a namespace.
+ */
+export interface RedisShard {
+  group: string;
+  /**
+   * Ranges, separated by spaces.
+   */
+  slots: string;
+  slotCount: number;
+  /**
+   * A raft id. Absent if no leader is known.
+   */
+  leader?: number;
+  voters: number[];
 }
 /**
  * A Redis key.
@@ -3506,7 +3540,7 @@ export interface RedisImport {
    */
   timeMs: number;
   /**
-   * The keys that the database has evicted since this node started.
+   * The keys that the database has evicted since its nodes started.
    */
   evictedKeys: number;
 }

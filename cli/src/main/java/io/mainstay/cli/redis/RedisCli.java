@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /// `mainstay redis`
 @Command(
         name = "redis",
-        description = "Manages the Redis keyspace: memory, eviction, keys and imports.",
+        description = "Manages the Redis keyspace: memory, eviction, shards, keys and imports.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay redis status", "  mainstay redis list 'stock:*'"})
@@ -19,6 +19,8 @@ import picocli.CommandLine.Option;
     DeleteRedisKeyCommand.class,
     SetRedisLimitCommand.class,
     SetRedisEvictionCommand.class,
+    RedisShardsCommand.class,
+    SplitRedisCommand.class,
     ImportRedisCommand.class
 })
 public final class RedisCli {

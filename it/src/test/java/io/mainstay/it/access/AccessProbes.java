@@ -270,6 +270,11 @@ final class AccessProbes {
                         "PUT",
                         "/redis/memory?namespace=team-a",
                         "{'maxBytes':0}"),
+                admin(
+                        "split a namespace's Redis keys",
+                        "PUT",
+                        "/redis/shards?namespace=team-a",
+                        "{'count':1}"),
                 admin("list transactions", "GET", "/transactions", ""),
                 admin(
                         "change a job",

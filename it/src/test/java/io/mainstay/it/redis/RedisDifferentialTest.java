@@ -51,15 +51,23 @@ class RedisDifferentialTest {
         node = EmbeddedNode.start(home.resolve("node"));
     }
 
+    int episodes() {
+        return EPISODES;
+    }
+
+    int port() {
+        return node.redisPort();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void repliesAndEventsEqualValkeys(int protocol) throws IOException {
         Map<String, String> differences = new TreeMap<>();
-        for (int episode = 0; episode < EPISODES; episode++) {
+        for (int episode = 0; episode < episodes(); episode++) {
             long seed = protocol * 1_000_000L + episode;
             List<List<String>> commands = RandomRedisCommands.episode(seed, COMMANDS_PER_EPISODE);
             List<String> expected = run(valkey.port(), protocol, commands);
-            List<String> actual = run(node.redisPort(), protocol, commands);
+            List<String> actual = run(port(), protocol, commands);
             for (int i = 0; i < commands.size(); i++) {
                 if (!isEquivalent(expected.get(i), actual.get(i))) {
                     List<String> command = commands.get(i);
@@ -80,8 +88,8 @@ class RedisDifferentialTest {
 
     @Test
     void blockedClientsAreServedAsByValkey() throws IOException {
-        for (int seed = 0; seed < 3 * EPISODES; seed++) {
-            assertThat(BlockingEpisode.run(node.redisPort(), seed))
+        for (int seed = 0; seed < 3 * episodes(); seed++) {
+            assertThat(BlockingEpisode.run(port(), seed))
                     .as("seed %d", seed)
                     .isEqualTo(BlockingEpisode.run(valkey.port(), seed));
         }
@@ -103,7 +111,7 @@ class RedisDifferentialTest {
                         .limit(300)
                         .toArray(String[]::new);
         try (var reference = new RawRedisSocket(valkey.port());
-                var ours = new RawRedisSocket(node.redisPort())) {
+                var ours = new RawRedisSocket(port())) {
             assertThat(ours.call(commands)).isEqualTo(reference.call(commands));
             String[] last = {"SUBSCRIBE a", "SUBSCRIBE b", "*x"};
             assertThat(ours.call(last)).isEqualTo(reference.call(last));
@@ -115,7 +123,7 @@ class RedisDifferentialTest {
         for (int seed = 0; seed < Math.max(10, EPISODES / 4); seed++) {
             run(valkey.port(), 2, RandomRedisCommands.episode(seed, COMMANDS_PER_EPISODE));
             try (var reference = new RawRedisSocket(valkey.port());
-                    var ours = new RawRedisSocket(node.redisPort())) {
+                    var ours = new RawRedisSocket(port())) {
                 for (String key : reference.call("KEYS *").split(" ", -1)) {
                     if (key.matches("\\w+")) {
                         String expected = contentOf(reference, key);
@@ -177,7 +185,7 @@ class RedisDifferentialTest {
         List<String> differences = new ArrayList<>();
         for (String line : lines) {
             String expected = converse(valkey.port(), line);
-            String actual = converse(node.redisPort(), line);
+            String actual = converse(port(), line);
             if (!actual.equals(expected)) {
                 differences.add(line + describe(expected, actual));
             }

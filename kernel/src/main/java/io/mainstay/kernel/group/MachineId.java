@@ -55,7 +55,7 @@ public enum MachineId {
     TIERS(30, FormatLevel.V0_3),
     /// Locks of orderly consumers on partitions; in the data groups.
     QUEUE_LOCKS(31, FormatLevel.V0_3),
-    /// The keys of the Redis protocol; in the keyspace group.
+    /// The keys of the Redis protocol; in the keyspace group and the keys groups.
     KEYSPACE(36, FormatLevel.V0_3),
     /// The initial voters of the keyspace group; in `meta`.
     KEYSPACE_GROUP(37, FormatLevel.V0_3),
@@ -65,6 +65,8 @@ public enum MachineId {
     MQTT(39, FormatLevel.V0_3),
     /// The rows of declared tables; in `meta`.
     TABLES(40, FormatLevel.V0_4),
+    /// The raft groups of each namespace's Redis keys; in the keyspace group.
+    KEY_DIRECTORY(50, FormatLevel.V0_4),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

@@ -9,7 +9,7 @@ public enum NodeRole implements NumberedEnum {
     /// Votes in `meta` and the services groups.
     SERVICES(1),
 
-    /// Votes in the keyspace's group.
+    /// Hosts Redis keys, and votes in the keyspace's group.
     KEYS(2),
 
     /// Hosts queues, and the initial data groups with their transactions and consumer groups.

@@ -21,7 +21,7 @@ public record NodeRoles(Set<NodeRole> roles, String namespace) {
         roles.removeIf(
                 role ->
                         labels.isEmpty()
-                                ? !namespace.isEmpty() && !role.hostsData()
+                                ? !namespace.isEmpty() && !role.hostsData() && role != NodeRole.KEYS
                                 : labels.stream().noneMatch(role.label()::equalsIgnoreCase));
         return new NodeRoles(roles, namespace);
     }

@@ -116,6 +116,10 @@ public record RpcMethod<Q, A>(
         public static final int KEYSPACE_IS_HEALTHY = 202;
         public static final int KEYSPACE_LAST_USE = 203;
         public static final int KEYSPACE_CONNECTIONS = 204;
+        public static final int KEYSPACE_EVICTIONS = 205;
+        public static final int KEYSPACE_USAGE = 206;
+        public static final int KEYSPACE_RELAY_OPEN = 207;
+        public static final int KEYSPACE_RELAY_BATCH = 208;
         public static final int MQTT_AWAIT_FORWARDED = 218;
         public static final int MQTT_EVICTED = 219;
         public static final int MQTT_READ_STAGED = 217;

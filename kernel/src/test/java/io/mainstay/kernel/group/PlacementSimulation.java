@@ -95,6 +95,7 @@ final class PlacementSimulation implements SimWorkload {
     private int lostTargets;
     private boolean losesTarget;
     private boolean hasRoles;
+    private @Nullable PlacementGuest guest;
 
     /// The node that is leaving or lost, and still a member; 0 for none.
     private int departing;
@@ -118,6 +119,13 @@ final class PlacementSimulation implements SimWorkload {
     /// @throws SimulationFailure if an invariant is violated
     static Summary run(long seed, int nodes, int chaosMs, IntentBug bug) {
         return run(seed, new PlacementSimulation(seed, nodes, chaosMs, bug));
+    }
+
+    static void run(long seed, int nodes, int chaosMs, PlacementGuest guest) {
+        PlacementSimulation simulation =
+                new PlacementSimulation(seed, nodes, chaosMs, IntentBug.NONE);
+        simulation.guest = guest;
+        run(seed, simulation);
     }
 
     /// Like [#run], but the only node that departs is the target of a single-replica move.
@@ -467,11 +475,26 @@ final class PlacementSimulation implements SimWorkload {
                                         !clients.get(id).hasConverged(intent.hostsOf(id)::contains)
                                                 || !clients.get(id).areAllCompleted())
                         .toList();
+        if (behind.isEmpty() && guest != null) {
+            return guest.pendingWork();
+        }
         return behind.isEmpty() ? "" : "clients of the groups " + behind;
     }
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
+        List<StateMachine<?, ?>> own = ownMachines(host, group);
+        return guest == null
+                ? own
+                : Stream.concat(own.stream(), guest.machines(host, group).stream()).toList();
+    }
+
+    @Override
+    public boolean isComparedAt(long offset) {
+        return guest == null || offset % 32 == 0;
+    }
+
+    private List<StateMachine<?, ?>> ownMachines(SimHost host, int group) {
         if (group != 0) {
             return payloads.machines(host, group);
         }
@@ -499,6 +522,9 @@ final class PlacementSimulation implements SimWorkload {
         services.put(host.node(), service);
         host.every(20 * MS, service::tick);
         host.every(1_000 * MS, simulation.node(host.node())::checkPayloads);
+        if (guest != null) {
+            guest.onNodeStarted(host, meta.groups::view, meta.members::members);
+        }
     }
 
     private DataGroups distorted(int node, DataGroups view) {

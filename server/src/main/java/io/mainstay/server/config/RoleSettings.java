@@ -24,7 +24,7 @@ public final class RoleSettings {
                             Setting.Type.TEXT,
                             NAMESPACE,
                             "",
-                            "Namespace whose queues and topics this node is reserved for; empty: none."));
+                            "Namespace whose queues, topics and Redis keys this node is reserved for; empty: none."));
 
     private RoleSettings() {}
 

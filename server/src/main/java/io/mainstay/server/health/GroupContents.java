@@ -2,6 +2,7 @@ package io.mainstay.server.health;
 
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Names the queues and topics that are stored in raft groups.
+/// Names the queues, topics and Redis namespaces that are stored in raft groups.
 @FunctionalInterface
 public interface GroupContents {
     int MAX_LISTED = 5;
@@ -35,7 +36,11 @@ public interface GroupContents {
                     services.get(TopicNamespaces.class).allTopics().stream()
                             .filter(topic -> !Collections.disjoint(groups, topic.raftGroups()))
                             .map(topic -> "topic " + topic.name());
-            return Stream.concat(queues, topics).toList();
+            Stream<String> keys =
+                    services.find(KeyspaceService.class).stream()
+                            .flatMap(keyspace -> keyspace.namespacesIn(groups).stream())
+                            .map(namespace -> "Redis keys of " + namespace);
+            return Stream.concat(Stream.concat(queues, topics), keys).toList();
         };
     }
 

@@ -33,8 +33,12 @@ import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TierCommand;
 import io.mainstay.kernel.tier.TierMachine;
 import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.keyspace.api.SlotSet;
 import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.NamespacePlacement;
+import io.mainstay.keyspace.command.PlacementUpdate;
 import io.mainstay.keyspace.service.KeyspaceInternals;
+import io.mainstay.keyspace.state.KeyDirectoryMachine;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
@@ -228,6 +232,18 @@ final class MachineCatalog {
                     GoldenMachine.of(KeyspaceGroupMachine::new, KeyspaceGroupSeed.class),
                     GoldenMachine.of(() -> new KeyspaceMachine(1 << 20), KeyspaceCommand.class)
                             .withExamples(KeyspaceInternals.EXAMPLES),
+                    GoldenMachine.of(KeyDirectoryMachine::new, PlacementUpdate.class)
+                            .withExamples(
+                                    List.of(
+                                            new PlacementUpdate(
+                                                    0,
+                                                    NamespacePlacement.initial("shop", 40_001)
+                                                            .withMove(
+                                                                    new NamespacePlacement.Move(
+                                                                            1,
+                                                                            40_001,
+                                                                            51_009,
+                                                                            SlotSet.ALL))))),
                     GoldenMachine.of(TablesMachine::new, TableCommand.class),
                     GoldenMachine.of(SigningKeyMachine::new, SigningKeyCommand.class),
                     GoldenMachine.of(SharesMachine::new, ShareCommand.class),

@@ -13,6 +13,7 @@ import io.mainstay.kernel.peer.LinkFormats;
 import io.mainstay.kernel.peer.PeerFileFormats;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.Query;
+import io.mainstay.keyspace.service.KeyspaceInternals;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;
@@ -48,6 +49,7 @@ final class PeerCatalog {
         all.add(MqttExamples.REPLY);
         all.addAll(CoordinationFormats.ALL);
         all.addAll(GatewayFormats.ALL);
+        all.addAll(KeyspaceInternals.PEER_FORMATS);
         all.addAll(NodeFormats.ALL);
         all.addAll(BackupFormats.ALL);
         List<Field> fields = new ArrayList<>(List.of(CoordinationFormats.class.getFields()));

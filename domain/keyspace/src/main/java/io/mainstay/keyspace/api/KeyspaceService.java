@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.api;
 
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -17,17 +17,19 @@ public interface KeyspaceService {
     /// Opens a session on database 0, which is confined to the thread of `loop`.
     KeyspaceSession openSession(String namespace, Executor loop, KeyspaceSession.Listener listener);
 
-    /// Runs commands atomically, as `EXEC` does; none of them blocks.
+    /// Runs commands atomically, as `EXEC` does; none of them blocks. In a split namespace, only
+    /// consecutive commands on one hash slot are atomic.
     ///
     /// @param executor runs the commands if all of them are reads
     /// @return an array with the reply of each command, or one error
     CompletableFuture<Reply> execute(
             String namespace, int database, List<byte[][]> commands, Executor executor);
 
-    /// Returns the stats of this node's replica, which may lag.
+    /// Returns this node's memory and the databases of all nodes, which may lag.
     KeyspaceStats localStats();
 
-    /// Returns stats that include every acknowledged write, or fails with an `IOException`.
+    /// Returns stats that include every acknowledged write, or fails with an `IOException`. The
+    /// memory is that of the fullest node.
     CompletableFuture<KeyspaceStats> stats();
 
     /// Sets the memory limit of all namespaces together. The reply is `OK` or an error.
@@ -41,10 +43,16 @@ public interface KeyspaceService {
     /// Removes the scripts and settings of a namespace. The reply is an error if it has keys.
     CompletableFuture<Reply> removeNamespace(String namespace);
 
-    /// Returns the number of subscribers for each channel or pattern, decoded as Latin-1.
-    Map<String, Integer> subscriberCounts(String namespace, SubscriptionKind kind);
+    /// Describes a namespace from this node's replicas, which may lag or not hold it.
+    NamespaceDescription localDescription(String namespace);
 
-    int subscriberCount(String namespace, SubscriptionKind kind, byte[] name);
+    /// Starts to spread a namespace's hash slots over this many raft groups. The reply is `OK` or an error.
+    CompletableFuture<Reply> setShards(String namespace, int count);
+
+    NamespaceLayout layout(String namespace);
+
+    /// Returns the namespaces that have moved to any of these raft groups.
+    List<String> namespacesIn(Collection<Integer> groups);
 
     /// Returns the raft id of the node that leads the keyspace, or -1 if this node reaches none.
     int leader();
@@ -59,8 +67,8 @@ public interface KeyspaceService {
     /// Returns the max size of a request, which follows the smallest heap.
     int maxRequestBytes();
 
-    /// Returns the number of a database's keys that were evicted since this node started.
-    long evictedKeys(String namespace, int database);
+    /// Returns the number of a database's keys that were evicted since its nodes started.
+    CompletableFuture<Long> evictedKeys(String namespace, int database);
 
     /// Runs the query on every node that is up, or only on this one until the cluster is finalized.
     /// Fails if a node does not respond.
@@ -74,5 +82,5 @@ public interface KeyspaceService {
     void reportScriptCallsWhile(BooleanSupplier condition);
 
     /// Returns how many replicas besides the leader have each acknowledged write.
-    int syncedReplicas();
+    int syncedReplicas(String namespace);
 }

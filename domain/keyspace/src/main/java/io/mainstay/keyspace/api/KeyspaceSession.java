@@ -42,6 +42,10 @@ public interface KeyspaceSession {
             send.run();
         }
 
+        default SlotRedirector redirector() {
+            return SlotRedirector.NONE;
+        }
+
         /// Whether the connection takes more replies. After false, it must call [#resume].
         default boolean isWritable() {
             return true;
@@ -64,8 +68,12 @@ public interface KeyspaceSession {
     /// Runs a step in order, once this node has applied every acknowledged write.
     void whenCurrent(Runnable step, Consumer<Reply> failed);
 
-    /// Returns `notify-keyspace-events` of the namespace. Call from [#whenCurrent].
-    String keyspaceEvents();
+    /// Like [#whenCurrent], and makes the subscribers of the [#description] current too. Within `MULTI`
+    /// they stay available to the transaction.
+    void whenSubscribersAreKnown(Runnable step, Consumer<Reply> failed);
+
+    /// Call from [#whenCurrent].
+    NamespaceDescription description();
 
     /// Sets `notify-keyspace-events` of the namespace in order; the reply is `OK` or an error.
     void setKeyspaceEvents(String flags, Consumer<Reply> done);
@@ -81,7 +89,7 @@ public interface KeyspaceSession {
     void replicateSubscriptions(Consumer<Reply> done);
 
     /// Starts, changes or with null ends the invalidations. Returns false if this node has no room
-    /// for the prefixes. Start them from [#whenCurrent].
+    /// for the prefixes. Start them from [#whenCurrent], and await [#replicateSubscriptions].
     boolean setTracking(@Nullable TrackingOptions options);
 
     /// Sets whether the client caches what it reads, while tracking is on.

@@ -25,5 +25,13 @@ public record KeyspaceStats(
             long keys,
             long expires,
             long bytes,
-            EvictionPolicy policy) {}
+            EvictionPolicy policy) {
+        /// Estimates the heap that eviction can free.
+        public long evictableBytes() {
+            if (policy == EvictionPolicy.NOEVICTION || keys == 0) {
+                return 0;
+            }
+            return policy.isVolatile() ? (long) ((double) bytes * expires / keys) : bytes;
+        }
+    }
 }

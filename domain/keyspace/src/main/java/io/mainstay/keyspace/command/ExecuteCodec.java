@@ -12,7 +12,7 @@ import io.mainstay.keyspace.command.KeyspaceCommand.WatchedKey;
 import java.util.List;
 
 /// Encodes an [Execute]. The usual values take little space: no quota is one byte, and no receivers none.
-final class ExecuteCodec {
+public final class ExecuteCodec {
 
     static final int PLAIN = 1;
     static final int WITH_RECEIVERS = 11;
@@ -24,7 +24,7 @@ final class ExecuteCodec {
 
     private ExecuteCodec() {}
 
-    static void write(FieldWriter out, Execute execute) {
+    public static void write(FieldWriter out, Execute execute) {
         out.number(execute.receivers().isEmpty() ? PLAIN : WITH_RECEIVERS);
         out.text(execute.namespace())
                 .number(execute.database())
@@ -38,7 +38,7 @@ final class ExecuteCodec {
         }
     }
 
-    static Execute read(FieldReader in, int tag) {
+    public static Execute read(FieldReader in, int tag) {
         return new Execute(
                 in.text(),
                 (int) in.number(),

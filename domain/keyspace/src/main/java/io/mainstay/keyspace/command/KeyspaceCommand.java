@@ -8,6 +8,7 @@ import io.mainstay.common.codec.Tag;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.api.SlotSet;
 import io.mainstay.keyspace.api.SubscriptionKind;
 
 import java.util.Arrays;
@@ -22,6 +23,11 @@ public sealed interface KeyspaceCommand {
     int LEVEL = FormatLevel.V0_3;
 
     FieldCodec<KeyspaceCommand> CODEC = FieldCodec.of(KeyspaceCommand.class);
+
+    /// A request for the group that holds a namespace. Unless it is [Routed], it is for epoch 0.
+    sealed interface OnNamespace extends KeyspaceCommand {
+        String namespace();
+    }
 
     /// Runs a client's command, or the commands of a transaction if no watched key has changed.
     ///
@@ -38,7 +44,7 @@ public sealed interface KeyspaceCommand {
             List<WatchedKey> watched,
             List<Invocation> invocations,
             List<ChannelReceivers> receivers)
-            implements KeyspaceCommand {
+            implements OnNamespace {
         public Execute(
                 String namespace,
                 int database,
@@ -59,12 +65,29 @@ public sealed interface KeyspaceCommand {
                     invocations,
                     List.of());
         }
+
+        public Execute with(long newQuotaBytes, boolean asTransaction, List<Invocation> commands) {
+            return new Execute(
+                    namespace,
+                    database,
+                    isResp3,
+                    isReadOnly,
+                    newQuotaBytes,
+                    asTransaction,
+                    watched,
+                    commands);
+        }
     }
 
     /// Runs a command under a lower memory limit, because other stores use the rest of the memory.
     @Tag(12)
     @Since(FormatLevel.V0_4)
-    record ExecuteWithin(long limitBytes, Execute execute) implements KeyspaceCommand {}
+    record ExecuteWithin(long limitBytes, Execute execute) implements OnNamespace {
+        @Override
+        public String namespace() {
+            return execute.namespace();
+        }
+    }
 
     /// A command name with its arguments.
     @Encoded
@@ -96,13 +119,13 @@ public sealed interface KeyspaceCommand {
 
     @Tag(5)
     record SetPolicy(String namespace, int database, EvictionPolicy policy)
-            implements KeyspaceCommand {}
+            implements OnNamespace {}
 
     @Tag(6)
-    record SetNotifyFlags(String namespace, int flags) implements KeyspaceCommand {}
+    record SetNotifyFlags(String namespace, int flags) implements OnNamespace {}
 
     @Tag(7)
-    record RemoveNamespace(String namespace) implements KeyspaceCommand {}
+    record RemoveNamespace(String namespace) implements OnNamespace {}
 
     /// Initializes a keyspace that has the behaviour of format level 6 from the start.
     @Tag(13)
@@ -125,7 +148,12 @@ public sealed interface KeyspaceCommand {
     @Tag(15)
     @Since(FormatLevel.V0_4)
     record Pop(NodeRun run, long ticket, boolean isLast, long limitBytes, Execute execute)
-            implements KeyspaceCommand {}
+            implements OnNamespace {
+        @Override
+        public String namespace() {
+            return execute.namespace();
+        }
+    }
 
     /// Removes tickets. The elements of the abandoned ones return to their keys.
     @Tag(16)
@@ -157,6 +185,66 @@ public sealed interface KeyspaceCommand {
     @Since(FormatLevel.V0_4)
     record RecordReads(String namespace, int database, List<KeyReads> reads)
             implements KeyspaceCommand {}
+
+    /// Applies a command only if the group has this [epoch][NamespacePlacement.Shard] of the namespace.
+    ///
+    /// @param slot the only hash slot that it may use, or a placeholder of `HashSlots`
+    @Tag(20)
+    @Since(FormatLevel.V0_4)
+    record Routed(long epoch, int slot, OnNamespace command) implements KeyspaceCommand {}
+
+    /// Evicts keys down to a limit, because other groups on the same nodes have grown.
+    @Tag(21)
+    @Since(FormatLevel.V0_4)
+    record Evict(long limitBytes) implements KeyspaceCommand {}
+
+    /// A step of moving hash slots between groups. A late or repeated one does no harm.
+    sealed interface MoveStep extends KeyspaceCommand {
+        /// The state of an import that is finished. That of one in progress is its positive attempt.
+        long FINISHED = 0;
+
+        long CANCELLED = -1;
+
+        String namespace();
+    }
+
+    /// Raises the epoch, and deletes the keys of other slots. Within an epoch, slots can only be removed.
+    @Tag(22)
+    @Since(FormatLevel.V0_4)
+    record RetainSlots(String namespace, long epoch, SlotSet slots) implements MoveStep {}
+
+    /// Discards any earlier attempt. The reply has the import's state and the group's time.
+    @Tag(23)
+    @Since(FormatLevel.V0_4)
+    record BeginImport(String namespace, long epoch) implements MoveStep {}
+
+    /// Stages keys, which no client sees yet.
+    ///
+    /// @param endsRecord false if the next chunk continues a large key
+    @Tag(24)
+    @Since(FormatLevel.V0_4)
+    record ImportChunk(String namespace, long attempt, int index, byte[] bytes, boolean endsRecord)
+            implements MoveStep {}
+
+    /// Adds the staged keys and raises the epoch. This is the commit point of a move.
+    ///
+    /// @param sourceVersion that of the source's keyspace, which bounds the tokens of its watches
+    /// @param policies by database
+    @Tag(25)
+    @Since(FormatLevel.V0_4)
+    record FinishImport(
+            String namespace,
+            long attempt,
+            SlotSet slots,
+            long sourceVersion,
+            int notifyFlags,
+            List<EvictionPolicy> policies)
+            implements MoveStep {}
+
+    /// Rules out the import, unless it is finished. The reply is its state.
+    @Tag(26)
+    @Since(FormatLevel.V0_4)
+    record CancelImport(String namespace, long epoch) implements MoveStep {}
 
     /// A step of the comparison of replicas. It changes no state.
     sealed interface Verification extends KeyspaceCommand {}

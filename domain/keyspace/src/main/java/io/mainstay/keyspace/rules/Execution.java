@@ -5,6 +5,7 @@ import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
+import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.ScriptCall;
@@ -70,6 +71,7 @@ public final class Execution extends KeyspaceEditor {
     private final List<ScriptRead> scriptReads = new ArrayList<>();
     private @Nullable ScriptCallLog scriptCalls;
     private boolean isInScript;
+    private int slot = HashSlots.ANY;
     private final long maxBytes;
     private final List<UsedKey> usedKeys = new ArrayList<>();
     private ClusterClients clients = NO_CLIENTS;
@@ -200,6 +202,7 @@ public final class Execution extends KeyspaceEditor {
         isInScript |= isScript(spec);
         isInTouchingCommand = touchesKeys && !NO_TOUCH_COMMANDS.contains(spec.name());
         try {
+            SlotGuard.requireCommandIn(slot, spec, args);
             Reply reply = spec.handler().run(this, new Arguments(args));
             if (isWrite && version() != start.version()) {
                 onWrite(args);
@@ -239,6 +242,7 @@ public final class Execution extends KeyspaceEditor {
 
     @Override
     public @Nullable KeyEntry entry(byte[] key) {
+        SlotGuard.requireKeyIn(slot, key);
         KeyEntry entry = super.entry(key);
         if (isInReadCommand) {
             hits += entry == null ? 0 : 1;
@@ -338,6 +342,12 @@ public final class Execution extends KeyspaceEditor {
     /// Rejects writes and PUBLISH with `NOPERM`, also inside scripts and transactions.
     public void setReadOnly(boolean value) {
         isReadOnly = value;
+    }
+
+    /// Rejects commands on the keys of other [HashSlots].
+    public Execution confineTo(int onlySlot) {
+        slot = onlySlot;
+        return this;
     }
 
     public void setClients(ClusterClients current) {

@@ -8,6 +8,7 @@ import io.mainstay.keyspace.rules.Arguments;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.state.AppliedEffects;
+import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.keyspace.view.KeyEntry;
@@ -53,6 +54,9 @@ final class BlockedClients {
         private final List<Key> keys;
         private final Reply timeoutReply;
         private final Runnable onChange;
+        private final long epoch;
+        private final long waitedMs;
+        private final boolean isRemote;
         private long deadline;
         private long number;
 
@@ -72,11 +76,16 @@ final class BlockedClients {
         /// @param onChange runs on any thread when the waiter is woken or ended; must not block
         Waiter(
                 DatabaseId database,
+                long epoch,
+                SessionOperation operation,
                 BlockingWait condition,
                 PopTicket.@Nullable Id ticket,
                 Reply timeoutReply,
                 Runnable onChange) {
             this.database = database;
+            this.epoch = epoch;
+            this.waitedMs = operation.waitedMs;
+            this.isRemote = operation.isRemote;
             this.condition = condition;
             this.ticket = ticket;
             this.keys =
@@ -87,6 +96,16 @@ final class BlockedClients {
                                     .toList();
             this.timeoutReply = timeoutReply;
             this.onChange = onChange;
+        }
+
+        /// Returns the reply of a pop, whose last attempt has this outcome.
+        Reply replyFor(CommandOutcome outcome) {
+            boolean isClusterError =
+                    outcome.reply() instanceof Reply.Failure && outcome.database() < 0;
+            return finalReply instanceof Reply ending
+                            && (ending instanceof Reply.Failure || isClusterError)
+                    ? ending
+                    : outcome.reply();
         }
 
         /// @param error null for a timeout
@@ -114,8 +133,9 @@ final class BlockedClients {
         this.startNanos = clock.nanoTime();
     }
 
+    /// Counts those that are connected to this node.
     int size() {
-        return byDeadline.size();
+        return (int) byDeadline.stream().filter(waiter -> !waiter.isRemote).count();
     }
 
     boolean isEmpty() {
@@ -145,8 +165,11 @@ final class BlockedClients {
         waiter.deadline =
                 timeoutMs == 0 || timeoutMs > MAX_TIMEOUT_MS
                         ? Long.MAX_VALUE
-                        : clock.nanoTime() - startNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+                        : clock.nanoTime()
+                                - startNanos
+                                + TimeUnit.MILLISECONDS.toNanos(timeoutMs - waiter.waitedMs);
         byDeadline.add(waiter);
+        endIfMoved(replica, waiter);
         if (waiter.ticket != null) {
             byTicket.put(waiter.ticket, waiter);
             checkTicket(replica, waiter.ticket);
@@ -164,6 +187,15 @@ final class BlockedClients {
         KeyspaceState view = replica.view();
         if (trialOf(replica, view, view.keyspace(), waiter).isReady(waiter.condition)) {
             wake(replica, waiter.keys);
+        }
+    }
+
+    private static void endIfMoved(KeyspaceReplica replica, Waiter waiter) {
+        if (waiter.ticket == null
+                && waiter.finalReply == null
+                && waiter.stream == null
+                && replica.view().epochOf(waiter.database.namespace()) != waiter.epoch) {
+            waiter.end(CommandOutcome.MOVED.reply());
         }
     }
 
@@ -233,6 +265,9 @@ final class BlockedClients {
             return;
         }
         serveReaders(replica, effects.streams());
+        if (effects.hasSkippedEntries() || !effects.fencedNamespaces().isEmpty()) {
+            byDeadline.forEach(waiter -> endIfMoved(replica, waiter));
+        }
         boolean mayAffectAll =
                 effects.hasSkippedEntries() || !effects.overflowedNamespaces().isEmpty();
         Set<Key> ready = new TreeSet<>();

@@ -88,6 +88,15 @@ final class ChannelSubscriber {
         return names.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
     }
 
+    boolean hasSubscriptions() {
+        return !names.values().stream().allMatch(Set::isEmpty);
+    }
+
+    /// Whether the namespace has another epoch than the session. Any thread.
+    boolean hasMoved() {
+        return node.view().epochOf(namespace) != pipeline.epoch;
+    }
+
     boolean subscribe(SubscriptionKind kind, Bytes name) {
         Set<Bytes> own = names(kind);
         if (own.contains(name)) {

@@ -7,6 +7,7 @@ import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
 import io.mainstay.keyspace.api.KeyspaceSession;
+import io.mainstay.keyspace.api.NamespaceDescription;
 import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
@@ -15,13 +16,11 @@ import io.mainstay.keyspace.api.TrackingOptions;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
 import io.mainstay.keyspace.command.KeyspaceCommand.Invocation;
-import io.mainstay.keyspace.command.KeyspaceCommand.WatchedKey;
 import io.mainstay.keyspace.rules.Arguments;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.service.SessionOperation.Kind;
 import io.mainstay.keyspace.state.CommandOutcome;
-import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceState;
 
 import org.jspecify.annotations.Nullable;
@@ -30,22 +29,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /// Implements [KeyspaceSession]: turns commands and transactions into the operations of a
-/// [SessionPipeline].
+/// [SessionBackend]. That is the home group's replica until the namespace moves.
 final class ClientSession implements KeyspaceSession {
     private static final Reply QUEUED = new Reply.Status("QUEUED");
     private static final CommandOutcome OK = CommandOutcome.of(Reply.OK);
 
     /// Each session may hold this much even while the node's buffers are full.
-    private static final int GUARANTEED_BYTES = 4 << 10;
+    static final int GUARANTEED_BYTES = 4 << 10;
 
     private static final int LOCAL_COMMAND_BYTES = 1 << 10;
 
@@ -59,33 +56,56 @@ final class ClientSession implements KeyspaceSession {
 
     private final KeyspaceNode node;
     private final String namespace;
-    private final Listener listener;
-    private final SessionPipeline pipeline;
-    private final ChannelSubscriber subscriber;
+    private SessionBackend backend;
+    private NamespaceDescription description;
     private PendingTransaction transaction = new PendingTransaction();
     private boolean isReadOnly;
     private boolean isResp3;
     private boolean cachesReads = true;
     private boolean touchesKeys = true;
-    private @Nullable KeyTracker tracker;
+    private boolean isClosed;
 
-    ClientSession(KeyspaceNode node, String namespace, Executor loop, Listener listener) {
-        this.node = node;
+    ClientSession(KeyspaceServer server, String namespace, Executor loop, Listener listener) {
+        this.node = server.home;
         this.namespace = namespace;
-        this.pipeline = new SessionPipeline(node, namespace, loop, listener);
-        this.subscriber = new ChannelSubscriber(namespace, node, pipeline, listener);
-        this.listener = listener;
+        this.description = new ReplicaDescription(node, namespace);
+        IntFunction<SessionBackend> routing =
+                database ->
+                        new RoutingSession(server.connector, namespace, database, loop, listener);
+        this.backend =
+                server.isRouted(namespace)
+                        ? routing.apply(0)
+                        : new ReplicaSession(
+                                node,
+                                namespace,
+                                0,
+                                loop,
+                                listener,
+                                pending -> onMoved(routing, pending));
+    }
+
+    private void onMoved(IntFunction<SessionBackend> routing, List<SessionOperation> pending) {
+        backend.close();
+        backend = routing.apply(backend.database());
+        pending.forEach(backend::add);
+        if (isClosed) {
+            backend.close();
+        }
     }
 
     @Override
     public void execute(byte[][] arguments, Consumer<Reply> done) {
-        if (pipeline.isClosed()) {
+        if (isClosed) {
             return;
         }
         CommandSpec spec = RedisCommands.find(arguments);
         long bytes = SessionOperation.bytesOf(arguments);
         if (spec == null && isIdleTimeQuery(arguments)) {
-            queryIdleTime(arguments[2], done);
+            backend.add(
+                    SessionOperation.ofRequest(
+                            database -> new ShardRequest.IdleTime(database, arguments[2]),
+                            bytes,
+                            done));
         } else if (spec == null) {
             controlTransaction(arguments, done);
         } else if (!node.view().clients().hasLevel6()
@@ -107,10 +127,9 @@ final class ClientSession implements KeyspaceSession {
         } else if (bytes > GUARANTEED_BYTES && node.buffers.isFull()) {
             reply(ClusterErrors.NO_BUFFER, done);
         } else if (LOCAL_COMMANDS.contains(spec.name())) {
-            addStep(Kind.LOCAL, bytes, database -> runWithoutKeys(database, arguments), done);
+            addStep(bytes, database -> runWithoutKeys(database, arguments), done);
         } else {
-            var operation =
-                    new SessionOperation(spec.isRead() ? Kind.READ : Kind.WRITE, bytes, done);
+            var operation = SessionOperation.ofCommand(spec, arguments, touchesKeys, done);
             boolean resp3 = isResp3;
             boolean readOnly = isReadOnly;
             List<Invocation> invocations = List.of(Invocation.of(arguments));
@@ -125,19 +144,9 @@ final class ClientSession implements KeyspaceSession {
                                     false,
                                     List.of(),
                                     invocations,
-                                    receiversFor(List.of(spec), invocations));
-            operation.mayBlock = spec.has(CommandFlag.BLOCKING);
-            operation.isFence = operation.mayBlock;
-
-            operation.needsTicket = operation.mayBlock && !spec.isRead();
-            operation.touchesKeys = touchesKeys;
-            track(operation, List.of(spec), invocations);
-            if (!node.blocked.isEmpty() && SessionOperation.yieldsToBlockedClients(spec)) {
-                operation.contendedKeys = spec.keys().keysOf(arguments);
-            }
-            operation.isCheap = spec.has(CommandFlag.FAST) && touchesKeys;
-            operation.mayUseDiskReserve = SessionOperation.addsNoData(spec);
-            pipeline.add(operation);
+                                    receiversFor(operation.specs, invocations));
+            operation.isCached = cachesReads;
+            backend.add(operation);
         }
     }
 
@@ -148,42 +157,6 @@ final class ClientSession implements KeyspaceSession {
                 && args.option(1).equals("IDLETIME")
                 && !transaction.isOpen
                 && node.host.hasLevel6();
-    }
-
-    private void queryIdleTime(byte[] key, Consumer<Reply> done) {
-        var operation = new SessionOperation(Kind.LOCAL_READ, key.length, done);
-        operation.isFence = true;
-        operation.query =
-                database -> {
-                    CompletableFuture<Reply> reply = new CompletableFuture<>();
-                    node.queries.idleTime(
-                            new NodeQueries.KeyName(namespace, database, key), reply::complete);
-                    return reply;
-                };
-        pipeline.add(operation);
-    }
-
-    /// Registers the keys of reads each time that the operation starts.
-    private void track(
-            SessionOperation operation, List<CommandSpec> specs, List<Invocation> invocations) {
-        KeyTracker current = tracker;
-        if (current == null || !cachesReads) {
-            return;
-        }
-        operation.tracker = current;
-        IntFunction<KeyspaceCommand> command = Objects.requireNonNull(operation.command);
-        operation.command =
-                database -> {
-                    for (int i = 0; i < specs.size(); i++) {
-                        if (specs.get(i).isRead()) {
-                            specs.get(i)
-                                    .keys()
-                                    .keysOf(invocations.get(i).toArray())
-                                    .forEach(current::beforeRead);
-                        }
-                    }
-                    return command.apply(database);
-                };
     }
 
     /// Counts the receivers of the channels that scripts get as keys or arguments.
@@ -267,7 +240,7 @@ final class ClientSession implements KeyspaceSession {
             reject(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES), done);
             return false;
         }
-        if (pipeline.isClosed() || (total > GUARANTEED_BYTES && node.buffers.isFull())) {
+        if (isClosed || (total > GUARANTEED_BYTES && node.buffers.isFull())) {
             reject(ClusterErrors.NO_BUFFER, done);
             return false;
         }
@@ -301,39 +274,17 @@ final class ClientSession implements KeyspaceSession {
         owner.missingWatches++;
         long bytes = SessionOperation.bytesOf(arguments);
         if (reserve(bytes, arguments, done)) {
-            addStep(
-                    Kind.LOCAL_READ,
-                    bytes,
-                    database -> {
-                        KeyspaceState view = node.view();
-                        Execution execution =
-                                node.replica()
-                                        .preview(
-                                                view.keyspace(),
-                                                new DatabaseId(namespace, database),
-                                                false,
-                                                view.timeMs());
-                        for (int i = 1; i < arguments.length; i++) {
-                            owner.watched.add(
-                                    new WatchedKey(
-                                            database,
-                                            arguments[i],
-                                            execution.watch(database, arguments[i])));
-                        }
-                        owner.missingWatches--;
-                        return OK;
-                    },
-                    done);
+            List<byte[]> keys = Arrays.asList(arguments).subList(1, arguments.length);
+            backend.add(
+                    SessionOperation.ofRequest(
+                            database -> new ShardRequest.Watch(database, keys),
+                            bytes,
+                            reply -> done.accept(owner.onWatched(keys, reply))));
         }
     }
 
     private void exec(Consumer<Reply> done) {
         PendingTransaction queued = takeTransaction();
-        // Watches are judged by the time of the log.
-        boolean isRead =
-                queued.specs.stream().allMatch(CommandSpec::isRead)
-                        && queued.watched.isEmpty()
-                        && queued.missingWatches == 0;
         if (queued.hasFailed) {
             reply(
                     new Reply.Failure(
@@ -342,8 +293,9 @@ final class ClientSession implements KeyspaceSession {
 
         } else {
             var operation =
-                    new SessionOperation(
-                            isRead ? Kind.READ : Kind.WRITE,
+                    SessionOperation.ofTransaction(
+                            queued.specs,
+                            !queued.watched.isEmpty() || queued.missingWatches > 0,
                             queued.bytes,
                             reply ->
                                     done.accept(
@@ -367,32 +319,27 @@ final class ClientSession implements KeyspaceSession {
                                     queued.missingWatches > 0 ? List.of() : queued.invocations,
                                     receiversFor(queued.specs, queued.invocations));
             operation.touchesKeys = touchesKeys;
-            track(operation, queued.specs, queued.invocations);
-            operation.isFence =
-                    queued.specs.stream().anyMatch(spec -> spec.name().equals("select"));
-            operation.mayUseDiskReserve =
-                    queued.specs.stream().allMatch(SessionOperation::addsNoData);
-            pipeline.add(operation);
+            operation.isCached = cachesReads;
+            backend.add(operation);
         }
     }
 
-    private void addStep(
-            Kind kind, long bytes, IntFunction<CommandOutcome> step, Consumer<Reply> done) {
-        var operation = new SessionOperation(kind, bytes, done);
+    private void addStep(long bytes, IntFunction<CommandOutcome> step, Consumer<Reply> done) {
+        var operation = new SessionOperation(Kind.LOCAL, bytes, done);
         operation.step = step;
-        pipeline.add(operation);
+        backend.add(operation);
     }
 
     private void reply(Reply reply, Consumer<Reply> done) {
         var operation = new SessionOperation(Kind.LOCAL, 0, done);
         operation.outcome = CommandOutcome.of(reply);
-        pipeline.add(operation);
+        backend.add(operation);
     }
 
     @Override
     public void executeLocal(Supplier<Reply> command, Consumer<Reply> done) {
         if (!transaction.isOpen) {
-            addStep(Kind.LOCAL, 0, _ -> OK, _ -> done.accept(command.get()));
+            addStep(0, _ -> OK, _ -> done.accept(command.get()));
         } else if (reserve(LOCAL_COMMAND_BYTES, new byte[0][], done)) {
             transaction.addLocal(command);
             reply(QUEUED, done);
@@ -407,22 +354,37 @@ final class ClientSession implements KeyspaceSession {
 
     @Override
     public void whenCurrent(Runnable step, Consumer<Reply> failed) {
-        addStep(
-                Kind.LOCAL_READ,
-                0,
-                _ -> OK,
-                reply -> {
-                    if (reply instanceof Reply.Failure) {
-                        failed.accept(reply);
-                    } else {
-                        step.run();
-                    }
-                });
+        describe(false, step, failed);
     }
 
     @Override
-    public String keyspaceEvents() {
-        return NotifyFlags.format(node.view().keyspace().namespace(namespace).notifyFlags());
+    public void whenSubscribersAreKnown(Runnable step, Consumer<Reply> failed) {
+        describe(true, step, failed);
+    }
+
+    private void describe(boolean withSubscribers, Runnable step, Consumer<Reply> failed) {
+        boolean isForTransaction = transaction.isOpen;
+        backend.add(
+                SessionOperation.ofRequest(
+                        _ -> new ShardRequest.Describe(withSubscribers),
+                        0,
+                        reply -> {
+                            if (reply instanceof Reply.Failure) {
+                                failed.accept(reply);
+                                return;
+                            }
+                            description = backend.descriptionOf(reply);
+                            step.run();
+                            if (!isForTransaction) {
+                                // Frees a copy of the subscribers.
+                                description = new ReplicaDescription(node, namespace);
+                            }
+                        }));
+    }
+
+    @Override
+    public NamespaceDescription description() {
+        return description;
     }
 
     @Override
@@ -442,39 +404,28 @@ final class ClientSession implements KeyspaceSession {
         } else {
             var operation = new SessionOperation(Kind.WRITE, 0, done);
             operation.command = _ -> new KeyspaceCommand.SetNotifyFlags(namespace, parsed);
-            pipeline.add(operation);
+            backend.add(operation);
         }
     }
 
     @Override
     public boolean subscribe(SubscriptionKind kind, byte[] name) {
-        return subscriber.subscribe(kind, new Bytes(name));
+        return backend.subscribe(kind, name);
     }
 
     @Override
     public void unsubscribe(SubscriptionKind kind, byte[] name) {
-        subscriber.unsubscribe(kind, new Bytes(name));
+        backend.unsubscribe(kind, name);
     }
 
     @Override
     public void replicateSubscriptions(Consumer<Reply> done) {
-        subscriber.replicate(done);
+        backend.replicateSubscriptions(done);
     }
 
     @Override
     public boolean setTracking(@Nullable TrackingOptions options) {
-        if (options == null) {
-            if (tracker != null) {
-                tracker.close();
-                tracker = null;
-            }
-            return true;
-        }
-        if (tracker == null) {
-            tracker = new KeyTracker(node.tracking, subscriber, pipeline, listener);
-            pipeline.onWritten = tracker::onOwnWrite;
-        }
-        return tracker.configure(options);
+        return backend.setTracking(options);
     }
 
     @Override
@@ -499,7 +450,7 @@ final class ClientSession implements KeyspaceSession {
 
     @Override
     public int database() {
-        return pipeline.database();
+        return backend.database();
     }
 
     @Override
@@ -509,29 +460,28 @@ final class ClientSession implements KeyspaceSession {
 
     @Override
     public boolean isBlocked() {
-        return pipeline.isBlocked();
+        return backend.isBlocked();
     }
 
     @Override
     public boolean unblock(@Nullable Reply error) {
-        return pipeline.unblock(error);
+        return backend.unblock(error);
     }
 
     @Override
     public boolean hasCapacity() {
-        return pipeline.hasCapacity();
+        return backend.hasCapacity();
     }
 
     @Override
     public void resume() {
-        pipeline.advance();
+        backend.resume();
     }
 
     @Override
     public void close() {
         takeTransaction();
-        setTracking(null);
-        subscriber.close();
-        pipeline.close();
+        isClosed = true;
+        backend.close();
     }
 }

@@ -23,10 +23,26 @@ final class ClusterErrors implements CommandBatcher.FailureReplyFactory<CommandO
             new Reply.Failure(
                     "OOM the pending commands, transactions and watches of this node's clients fill their share of the heap");
 
+    static final Reply RELAY_FAILED =
+            tryAgain("the node that holds the keys is unreachable; retry");
+    static final Reply RELAY_UNKNOWN =
+            new ClusterErrors().unknown("the node that holds the keys is unreachable").reply();
+    static final Reply CROSS_SLOT =
+            new Reply.Failure("CROSSSLOT Keys in request don't hash to the same slot");
+    static final String KEYS_MOVED = "the keys of its namespace have moved";
     private static final String DISK_FULL = "MISCONF ";
 
     private static Reply tryAgain(String message) {
         return new Reply.Failure("TRYAGAIN " + message);
+    }
+
+    /// Returns the error of a write to several shards, of which some may have applied it.
+    static Reply ofPartialWrite(Reply error) {
+        return error instanceof Reply.Failure(String message)
+                        && (message.startsWith("TRYAGAIN") || message.startsWith(DISK_FULL))
+                ? new Reply.Failure(
+                        "UNKNOWN only some shards may have applied the command: " + message)
+                : error;
     }
 
     static Reply tooLarge(int maxBytes) {

@@ -193,7 +193,10 @@ final class DigestVerifier {
         try (replaced) {
             report(round, state.fullDigest(replaced::update));
         } catch (FrozenStateAccount.ExceededException e) {
-            LOG.info("Raft group keyspace: skipping a full replica check: {}", e.getMessage());
+            LOG.info(
+                    "Raft group {}: skipping a full replica check: {}",
+                    group.name(),
+                    e.getMessage());
         } finally {
             synchronized (this) {
                 isHashing = false;
@@ -216,7 +219,9 @@ final class DigestVerifier {
             onDiverged(round.offset);
         } else if (round.checkpoint.isFull()) {
             if (isDiverged) {
-                LOG.warn("Raft group keyspace: this replica is repaired and serves clients again");
+                LOG.warn(
+                        "Raft group {}: this replica is repaired and serves clients again",
+                        group.name());
             }
             isVerified = true;
             isDiverged = false;
@@ -239,7 +244,8 @@ final class DigestVerifier {
 
     private void onDiverged(long offset) {
         LOG.error(
-                "Raft group keyspace: this replica differs from the others at offset {}. It rejects Redis commands until the leader's snapshot has replaced it",
+                "Raft group {}: this replica differs from the others at offset {}. It rejects Redis commands until the leader's snapshot has replaced it",
+                group.name(),
                 offset);
         isDiverged = true;
         isVerified = false;
@@ -249,7 +255,7 @@ final class DigestVerifier {
         // Falling behind also keeps the leader balancer from returning the leadership.
         group.skipLog();
         if (isLeader()) {
-            host.resign();
+            host.resign(group.id());
         }
     }
 }

@@ -13,45 +13,50 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
-import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.KeyspaceService;
-import io.mainstay.keyspace.api.KeyspaceStats;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.state.CommandOutcome;
-import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.keyspace.placement.GroupUsage;
+import io.mainstay.keyspace.placement.KeyGroups;
+import io.mainstay.keyspace.placement.PlacedKeyGroups;
+import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// Plugs the keyspace into a node.
 public final class KeyspaceDomain implements Domain {
     private static final int WARNING_PERCENT = 90;
+    private static final int STOP_POLLS = 200;
+    private static final long STOP_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final ReplicatedService<KeyspaceMachine, CommandOutcome> service;
+    private final KeyspaceMachines machines;
+    private final List<LazyWorker> loops = new ArrayList<>();
     private final MemoryTree memory;
     private final DomainContext context;
+    private @Nullable KeyspaceServer started;
 
     private KeyspaceDomain(DomainContext context) {
         this.context = context;
         this.memory = context.services().get(MemoryTree.class);
-        this.service =
-                ReplicatedService.builder(
-                                MachineId.KEYSPACE,
-                                group -> group.kind() == GroupKind.KEYSPACE,
-                                _ -> new KeyspaceMachine(memory.heapBytes() / 12))
-                        .build();
+        this.machines =
+                KeyspaceMachines.of(
+                        PlacedKeyGroups.HOME, GroupKind::holdsKeys, memory.heapBytes() / 12);
     }
 
     public static DomainFactory factory() {
@@ -65,74 +70,111 @@ public final class KeyspaceDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return ReplicatedService.machinesFor(group, List.of(service));
+        return machines.createFor(group);
     }
 
     @Override
     public void start(RaftGroups groups) {
         NodeServices services = context.services();
         StoreMemory keys = memory.store(StoreKind.KEYS);
-        KeyspaceNode node =
-                new KeyspaceNode(
+        KeyspaceServer server =
+                new KeyspaceServer(
                         new ServerHost(
                                 context,
+                                new PlacedKeyGroups(context),
+                                loops,
                                 groups,
                                 memory.heapBytes(),
                                 keys,
                                 services.get(KeyspaceGroupProvisioner.class),
                                 services.get(NamespaceQuota.Lookup.class)
-                                        .of(Quota.REDIS_BYTES.externalName())));
-        keys.measureWith(() -> node.view().keyspace().usedBytes());
+                                        .of(Quota.REDIS_BYTES.externalName())),
+                        machines);
+        measure(keys, server.hosted);
+        server.start(services.get(ServiceRuntime.class));
+        started = server;
+        services.register(KeyspaceService.class, server);
+        addChecks(services.get(HealthChecks.class), server);
+    }
+
+    private static void measure(StoreMemory keys, HostedGroups hosted) {
+        keys.measureWith(() -> hosted.sum(view -> view.keyspace().usedBytes()));
         keys.alsoMeasureWith(
-                () -> node.view().keyspace().paddingBytes() + node.view().clients().usedBytes());
+                () ->
+                        hosted.sum(
+                                view ->
+                                        view.keyspace().paddingBytes()
+                                                + view.clients().usedBytes()));
         keys.measureNamespacesWith(
                 sink ->
-                        node.localStats()
-                                .databases()
+                        hosted.byId.values().stream()
+                                .flatMap(
+                                        node ->
+                                                GroupUsage.of(node.view(), node.isHome())
+                                                        .parts()
+                                                        .values()
+                                                        .stream())
+                                .flatMap(part -> part.databases().stream())
                                 .forEach(
                                         database ->
                                                 sink.accept(
                                                         database.namespace(), database.bytes())));
-        node.start(service, services.get(ServiceRuntime.class));
-        services.register(KeyspaceService.class, node);
-        HealthChecks checks = services.get(HealthChecks.class);
+    }
+
+    private static void addChecks(HealthChecks checks, KeyspaceServer server) {
         checks.addClusterCheck(
                 "redis-near-limit",
                 "Redis keys that cannot be evicted are near the memory limit, above which writes that add data are rejected",
                 "Delete keys, give a cache's database an eviction policy, or raise the heap and the limit ('mainstay redis --help').",
+                () -> server.home.isLeader() ? describeShortage(server) : List.of());
+        checks.addClusterCheck(
+                "redis-move-stalled",
+                "Redis keys cannot move to their raft group, and stay where they are",
+                "Remove the cause; the move is retried. See 'mainstay redis shards'.",
                 () ->
-                        node.leader() == groups.nodeId()
-                                ? describeShortage(node.localStats())
-                                : List.of());
+                        server.directory.rows().values().stream()
+                                .filter(row -> server.home.isLeader() && !row.problem().isEmpty())
+                                .map(row -> row.namespace() + ": " + row.problem())
+                                .toList());
         checks.addNodeCheck(
                 "redis-replica-diverged",
                 "The Redis keys differed from the other replicas, so clients of this node may have got wrong replies",
                 "The replica is replaced automatically. Check the machine's memory, and report this with the node's log. The finding lasts for a day, or until a restart.",
-                node::divergences);
+                () ->
+                        server.hosted.byId.values().stream()
+                                .flatMap(node -> node.divergences().stream())
+                                .toList());
     }
 
-    static List<String> describeShortage(KeyspaceStats stats) {
-        double evictable = 0;
-        for (var database : stats.databases()) {
-            if (database.policy() != EvictionPolicy.NOEVICTION && database.keys() > 0) {
-                evictable +=
-                        database.bytes()
-                                * (database.policy().isVolatile()
-                                        ? (double) database.expires() / database.keys()
-                                        : 1);
-            }
-        }
-        long percent = (long) (100 * (stats.usedBytes() - evictable) / stats.maxBytes());
+    private static List<String> describeShortage(KeyspaceServer server) {
+        long percent =
+                100
+                        * server.usage.recent().fullestNodeUnevictableBytes()
+                        / Math.max(1, server.maxBytes());
         return percent < WARNING_PERCENT ? List.of() : List.of(percent + " % used");
     }
 
     @Override
     public void close() {
-        service.close();
+        if (started instanceof KeyspaceServer server) {
+            // The clients of other nodes get their replies, and continue at another replica.
+            server.hosted.retireSessions();
+            for (int i = 0;
+                    i < STOP_POLLS
+                            && (server.hosted.releaseTickets()
+                                    || server.connector.relay.isServing());
+                    i++) {
+                LockSupport.parkNanos(STOP_POLL_NANOS);
+            }
+        }
+        machines.close();
+        loops.forEach(LazyWorker::close);
     }
 
     private record ServerHost(
             DomainContext context,
+            KeyGroups keyGroups,
+            List<LazyWorker> loops,
             RaftGroups groups,
             long heapBytes,
             StoreMemory keys,
@@ -202,8 +244,15 @@ public final class KeyspaceDomain implements Domain {
         }
 
         @Override
-        public void resign() {
-            groups.resign(GroupKind.KEYSPACE.id(1), -1);
+        public void resign(int group) {
+            groups.resign(group, -1);
+        }
+
+        @Override
+        public Executor newLoop(String name) {
+            LazyWorker loop = new LazyWorker(platform().threads(), name);
+            loops.add(loop);
+            return loop;
         }
 
         @Override

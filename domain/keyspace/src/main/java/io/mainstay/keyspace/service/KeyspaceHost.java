@@ -2,15 +2,22 @@ package io.mainstay.keyspace.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.keyspace.placement.KeyGroups;
 import io.mainstay.platform.Platform;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
-/// The node that a [KeyspaceNode] runs on, real or simulated. Thread-safe.
+/// The node that a [KeyspaceServer] runs on, real or simulated. Thread-safe.
 interface KeyspaceHost {
     Platform platform();
 
     PeerRpc rpc();
+
+    KeyGroups keyGroups();
+
+    /// Returns a new executor that runs one task at a time.
+    Executor newLoop(String name);
 
     long heapBytes();
 
@@ -38,8 +45,7 @@ interface KeyspaceHost {
     /// Returns the group that stands in for the keyspace's until that exists.
     RaftGroup meta();
 
-    /// Resigns as leader of the keyspace.
-    void resign();
+    void resign(int group);
 
     void runInBackground(Runnable task);
 }

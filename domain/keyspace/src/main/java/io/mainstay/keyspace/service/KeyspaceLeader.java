@@ -13,6 +13,9 @@ import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.keyspace.state.MemorySettings;
+import io.mainstay.keyspace.view.collection.KeyHasher;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -20,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The leader's work in one term: it initializes the keyspace, removes expired keys, and adapts the
-/// automatic memory limit to the smallest heap. Thread-safe.
+/// automatic memory limit to the smallest heap. Other groups copy the home group's seed and limits. Thread-safe.
 final class KeyspaceLeader {
     /// Returns a node's max heap in bytes.
     static final RpcMethod<Boolean, Long> HEAP =
@@ -37,19 +40,33 @@ final class KeyspaceLeader {
 
     private final Replica<KeyspaceMachine, CommandOutcome> replica;
     private final KeyspaceHost host;
+    private final KeyspaceNode node;
+    private final KeyspaceNode home;
     private final AtomicBoolean isWriting = new AtomicBoolean();
+    private final AtomicBoolean isLimiting = new AtomicBoolean();
 
-    private KeyspaceLeader(Replica<KeyspaceMachine, CommandOutcome> replica, KeyspaceHost host) {
+    private KeyspaceLeader(
+            Replica<KeyspaceMachine, CommandOutcome> replica,
+            KeyspaceNode node,
+            KeyspaceNode home) {
+        this.node = node;
+        this.home = home;
         this.replica = replica;
-        this.host = host;
+        this.host = node.host;
     }
 
     static AutoCloseable start(
-            LeaderContext<KeyspaceMachine, CommandOutcome> term, KeyspaceHost host) {
-        KeyspaceLeader leader = new KeyspaceLeader(term.replica(), host);
+            LeaderContext<KeyspaceMachine, CommandOutcome> term,
+            KeyspaceNode node,
+            KeyspaceNode home) {
+        KeyspaceHost host = node.host;
+        KeyspaceLeader leader = new KeyspaceLeader(term.replica(), node, home);
         leader.maintain(MIN_EXPIRED_KEYS);
         term.every(ServiceRuntime.TICK, () -> leader.maintain(MIN_EXPIRED_KEYS));
-        term.every(LIMIT_INTERVAL, () -> host.rpc().callAll(HEAP, true, leader::adaptLimit));
+        if (node.isHome()) {
+            term.every(LIMIT_INTERVAL, () -> host.rpc().callAll(HEAP, true, leader::adaptLimit));
+        }
+        term.every(ServiceRuntime.TICK, leader::followLimits);
         return new NodeProber(term.replica(), host).start(term);
     }
 
@@ -62,7 +79,9 @@ final class KeyspaceLeader {
                         || needsUpgrade(view)
                         || view.keyspace().nextDeadlineMs() < nowMs
                         || view.timeMs() - nowMs > MAX_AHEAD_MS;
-        if (!isDue || isWriting.getAndSet(true)) {
+        if (!isDue
+                || !(node.isHome() || home.view().isInitialized())
+                || isWriting.getAndSet(true)) {
             return;
         }
         write(
@@ -90,6 +109,14 @@ final class KeyspaceLeader {
                     ? new KeyspaceCommand.SetMaster(self)
                     : new KeyspaceCommand.Expire(maxKeys);
         }
+        if (!node.isHome()) {
+            // With one seed, a SCAN cursor is valid in every group.
+            KeyHasher hasher = home.view().keyspace().hasher();
+            return new KeyspaceCommand.InitializeAtLevel6(
+                    new KeyspaceCommand.Initialize(
+                            hasher.seed0(), hasher.seed1(), home.view().memory().automaticBytes()),
+                    self);
+        }
         var initialize =
                 new KeyspaceCommand.Initialize(
                         host.newSecret(),
@@ -100,6 +127,27 @@ final class KeyspaceLeader {
                 ? new KeyspaceCommand.InitializeAtLevel6(
                         initialize, metaLeader < 0 ? self : metaLeader)
                 : initialize;
+    }
+
+    private void followLimits() {
+        if (limitCommand(node.view()) instanceof KeyspaceCommand command
+                && !isLimiting.getAndSet(true)) {
+            write(command, _ -> isLimiting.set(false));
+        }
+    }
+
+    private @Nullable KeyspaceCommand limitCommand(KeyspaceState view) {
+        KeyspaceState model = node.isHome() ? view : home.view();
+        if (!view.isInitialized() || !model.isInitialized() || home.master() < 0) {
+            return null;
+        }
+        if (view.memory().automaticBytes() != model.memory().automaticBytes()) {
+            return new KeyspaceCommand.SetLimit(true, model.memory().automaticBytes());
+        }
+        if (view.memory().configuredBytes() != model.memory().configuredBytes()) {
+            return new KeyspaceCommand.SetLimit(false, model.memory().configuredBytes());
+        }
+        return node.exceedsShare() ? new KeyspaceCommand.Evict(node.limitBytes()) : null;
     }
 
     /// Raises the limit only if every node has responded.

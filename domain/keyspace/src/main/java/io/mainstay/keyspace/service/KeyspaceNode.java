@@ -6,59 +6,38 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.Replica;
-import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.ServiceRuntime;
-import io.mainstay.keyspace.api.Bytes;
-import io.mainstay.keyspace.api.CommandSpec;
-import io.mainstay.keyspace.api.ConnectionQuery;
-import io.mainstay.keyspace.api.EvictionPolicy;
-import io.mainstay.keyspace.api.KeyspaceService;
-import io.mainstay.keyspace.api.KeyspaceSession;
-import io.mainstay.keyspace.api.KeyspaceStats;
-import io.mainstay.keyspace.api.KeyspaceStats.DatabaseStats;
-import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.Reply;
-import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.placement.ClusterUsage;
+import io.mainstay.keyspace.state.AppliedEffects;
 import io.mainstay.keyspace.state.CommandOutcome;
-import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
-import io.mainstay.keyspace.state.MemorySettings;
 import io.mainstay.keyspace.view.ClusterClients;
-import io.mainstay.keyspace.view.Database;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
-/// Implements [KeyspaceService], and holds what the sessions of one node share. The node has no
-/// replica until a client of any node first needs one.
-final class KeyspaceNode implements KeyspaceService {
+/// Holds what this node's sessions at one raft group share. That of the home group has no replica until
+/// a client of any node first needs one; the others exist only with theirs. Thread-safe.
+final class KeyspaceNode {
     /// Outlasts an election.
     private static final long ISOLATED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -74,11 +53,20 @@ final class KeyspaceNode implements KeyspaceService {
     /// For pending commands, open transactions and watches.
     final MemoryPool buffers;
 
-    private final Clock clock;
+    final Clock clock;
+
+    /// In the order in which they were opened.
+    final Set<ShardSession> shardSessions = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    final int groupId;
     private final ReadBarrier barrier;
-    private final LongAdder expiredKeys = new LongAdder();
-    private final Map<DatabaseId, Long> evictedKeys = new ConcurrentHashMap<>();
-    private volatile BooleanSupplier isMonitored = () -> false;
+    private volatile @Nullable Replica<KeyspaceMachine, CommandOutcome> hosted;
+    private volatile boolean acceptsSessions;
+
+    /// The part of the memory limit that other groups leave.
+    private volatile long shareBytes = Long.MAX_VALUE;
+
+    private volatile boolean hasEvictableKeys;
     private volatile @Nullable KeyspaceReplica replica;
     private volatile @Nullable DigestVerifier verifier;
 
@@ -89,7 +77,8 @@ final class KeyspaceNode implements KeyspaceService {
 
     private final AtomicBoolean isCatchingUp = new AtomicBoolean();
 
-    KeyspaceNode(KeyspaceHost host) {
+    KeyspaceNode(KeyspaceHost host, int groupId, NodeQueries queries) {
+        this.groupId = groupId;
         this.host = host;
         clock = host.platform().clock();
         blocked = new BlockedClients(clock);
@@ -100,7 +89,7 @@ final class KeyspaceNode implements KeyspaceService {
                         memory.pool(PoolKind.REDIS_MESSAGES));
         run = new KeyspaceCommand.NodeRun(host.rpc().transport().self(), host.newSecret());
         tracking = new TrackingTable(this, memory.pool(PoolKind.REDIS_SUBSCRIPTIONS));
-        queries = new NodeQueries(this);
+        this.queries = queries;
         buffers = memory.pool(PoolKind.REDIS_COMMANDS);
         barrier =
                 new ReadBarrier(
@@ -113,31 +102,78 @@ final class KeyspaceNode implements KeyspaceService {
         leaderSeenAt = clock.nanoTime();
     }
 
-    void start(ReplicatedService<KeyspaceMachine, CommandOutcome> service, ServiceRuntime runtime) {
-        host.rpc().serve(KeyspaceLeader.HEAP, (_, _, done) -> done.accept(host.heapBytes()));
-        host.rpc().serve(NodeProber.IS_HEALTHY, (_, _, done) -> done.accept(isHealthy()));
-        queries.start();
-        service.start(runtime);
-        service.onReplica(this::attach);
-        service.onLeader(term -> KeyspaceLeader.start(term, host));
+    void onStarted() {
         isCaughtUp = replica == null;
-        runtime.every(ServiceRuntime.TICK, this::tick);
     }
 
-    private AutoCloseable attach(Replica<KeyspaceMachine, CommandOutcome> hosted) {
+    boolean isHome() {
+        return groupId == host.keyGroups().home();
+    }
+
+    boolean isLeader() {
+        var present = hosted;
+        return present != null && present.isLeader();
+    }
+
+    /// Returns the memory that other stores and other groups leave for this one; see [KeyspaceHost#sharedLimitBytes].
+    long limitBytes() {
+        return Math.min(host.sharedLimitBytes(), shareBytes);
+    }
+
+    void shareMemory(ClusterUsage usage) {
+        long limit = Math.min(host.sharedLimitBytes(), view().memory().maxBytes());
+        long others = usage.bytesBeside(groupId, limit);
+        shareBytes = others == 0 ? Long.MAX_VALUE : Math.max(0, limit - others);
+        hasEvictableKeys = usage.evictableBytesOf(groupId) > 0;
+    }
+
+    /// Whether it should evict keys for other groups, although no client writes to it.
+    boolean exceedsShare() {
+        return hasEvictableKeys && view().keyspace().usedBytes() > shareBytes;
+    }
+
+    boolean acceptsSessions() {
+        return acceptsSessions || isHome();
+    }
+
+    /// @param isStaying false sends the sessions to other replicas, as does a fault of this one
+    void setStaying(boolean isStaying) {
+        acceptsSessions = isStaying && isHealthy();
+        if (!acceptsSessions()) {
+            new ArrayList<>(shardSessions).forEach(ShardSession::retire);
+        }
+    }
+
+    /// Runs the timeouts of a removed replica, and returns whether sessions still use it.
+    boolean drain() {
+        setStaying(false);
+        barrier.tick();
+        return !shardSessions.isEmpty();
+    }
+
+    private void dropMovedListeners(AppliedEffects effects) {
+        if (effects.hasSkippedEntries() || !effects.fencedNamespaces().isEmpty()) {
+            channels.dropSubscribers(
+                    effects.fencedNamespaces()::contains, ClusterErrors.KEYS_MOVED);
+            tracking.forEach(
+                    tracker -> {
+                        if (tracker.queue.hasMoved()) {
+                            tracker.queue.onLost(ClusterErrors.KEYS_MOVED);
+                        }
+                    });
+        }
+    }
+
+    void attach(Replica<KeyspaceMachine, CommandOutcome> hosted, KeyspaceCounters counters) {
+        this.hosted = hosted;
         KeyspaceReplica attached =
                 new KeyspaceReplica(
-                        hosted.group(), hosted.machine(), clock, host::sharedLimitBytes);
+                        hosted.group(), hosted.machine(), clock, this::limitBytes, counters);
         DigestVerifier digests = new DigestVerifier(attached, host);
-        hosted.machine().reportScriptCallsWhile(() -> isMonitored.getAsBoolean());
         hosted.machine()
                 .observe(
                         effects -> {
-                            expiredKeys.add(effects.expiredKeys());
-                            effects.evictedKeys()
-                                    .forEach(
-                                            (database, count) ->
-                                                    evictedKeys.merge(database, count, Long::sum));
+                            counters.onApplied(groupId, effects);
                             if (effects.hasSkippedEntries()) {
                                 attached.loadedMs = attached.group.timeMs();
                             }
@@ -147,16 +183,16 @@ final class KeyspaceNode implements KeyspaceService {
                             channels.onApplied(effects);
                             tracking.onApplied(effects);
                             blocked.onApplied(attached, effects);
+                            dropMovedListeners(effects);
                         });
         hosted.every(Duration.ofSeconds(1), digests::tick);
         verifier = digests;
         replica = attached;
         // Drops the clients of the previous run before the first write of this one.
         tickets.tick(attached);
-        return LeaderContext.NOTHING_TO_CLOSE;
     }
 
-    private void tick() {
+    void tick() {
         barrier.tick();
         KeyspaceReplica present = replica;
         if (present == null && barrier.hasWaiters()) {
@@ -200,7 +236,7 @@ final class KeyspaceNode implements KeyspaceService {
         }
     }
 
-    private boolean isHealthy() {
+    boolean isHealthy() {
         return !isDiverged() && clock.nanoTime() - leaderSeenAt < ISOLATED_NANOS;
     }
 
@@ -251,13 +287,13 @@ final class KeyspaceNode implements KeyspaceService {
         return leader() < 0 ? ClusterErrors.NO_QUORUM : ClusterErrors.NOT_CURRENT;
     }
 
-    private CompletableFuture<Reply> whenCurrent(Supplier<CompletableFuture<Reply>> action) {
+    CompletableFuture<Reply> whenCurrent(Supplier<CompletableFuture<Reply>> action) {
         CompletableFuture<Reply> passed = new CompletableFuture<>();
         awaitCurrent(passed::complete);
         return passed.thenCompose(reply -> reply instanceof Reply.Failure ? passed : action.get());
     }
 
-    private CompletableFuture<Reply> write(KeyspaceCommand command, boolean mayUseDiskReserve) {
+    CompletableFuture<Reply> write(KeyspaceCommand command, boolean mayUseDiskReserve) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         replica()
                 .write(
@@ -268,54 +304,11 @@ final class KeyspaceNode implements KeyspaceService {
         return reply;
     }
 
-    private static CompletableFuture<Reply> error(String message) {
-        return CompletableFuture.completedFuture(new Reply.Failure("ERR " + message));
-    }
-
-    @Override
-    public KeyspaceSession openSession(
-            String namespace, Executor loop, KeyspaceSession.Listener listener) {
-        return new ClientSession(this, namespace, loop, listener);
-    }
-
-    @Override
-    public CompletableFuture<Reply> execute(
-            String namespace, int database, List<byte[][]> commands, Executor executor) {
-        if (!isDatabase(database)) {
-            return error("DB index is out of range");
-        }
-        List<CommandSpec> specs = new ArrayList<>();
-        for (byte[][] arguments : commands) {
-            CommandSpec spec = RedisCommands.find(arguments);
-            if (spec == null) {
-                return CompletableFuture.completedFuture(RedisCommands.rejection(arguments));
-            }
-            specs.add(spec);
-        }
-        var command =
-                new KeyspaceCommand.Execute(
-                        namespace,
-                        database,
-                        false,
-                        false,
-                        host.quotaBytes(namespace),
-                        true,
-                        List.of(),
-                        commands.stream().map(KeyspaceCommand.Invocation::of).toList());
-        return whenCurrent(
-                () ->
-                        specs.stream().allMatch(CommandSpec::isRead)
-                                ? read(command, executor)
-                                : write(
-                                        command,
-                                        specs.stream().allMatch(SessionOperation::addsNoData)));
-    }
-
-    private CompletableFuture<Reply> read(KeyspaceCommand.Execute command, Executor executor) {
+    CompletableFuture<Reply> read(KeyspaceCommand.Execute command, Executor executor) {
         return CompletableFuture.completedFuture(replica())
                 .thenComposeAsync(
                         local -> {
-                            CommandOutcome outcome = local.read(command, false);
+                            CommandOutcome outcome = local.read(command, 0, HashSlots.ANY, false);
                             return outcome == null
                                     ? write(command, true)
                                     : CompletableFuture.completedFuture(outcome.reply());
@@ -323,50 +316,8 @@ final class KeyspaceNode implements KeyspaceService {
                         executor);
     }
 
-    private static boolean isDatabase(int number) {
-        return number >= 0 && number < RedisCommands.DATABASES;
-    }
-
-    @Override
-    public KeyspaceStats localStats() {
-        KeyspaceReplica present = replica;
-        KeyspaceState view = view();
-        Set<DatabaseId> ids = new TreeSet<>(view.memory().policies().keySet());
-        for (String namespace : view.keyspace().namespaceNames()) {
-            IntStream.range(0, RedisCommands.DATABASES)
-                    .mapToObj(number -> new DatabaseId(namespace, number))
-                    .filter(id -> id.in(view.keyspace()).size() > 0)
-                    .forEach(ids::add);
-        }
-        return new KeyspaceStats(
-                view.keyspace().usedBytes(),
-                Math.min(
-                        host.sharedLimitBytes(),
-                        view.isInitialized()
-                                ? view.memory().maxBytes()
-                                : host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT),
-                view.memory().configuredBytes() == 0,
-                ids.stream().map(id -> statsOf(id, view)).toList(),
-                expiredKeys.sum(),
-                evictedKeys.values().stream().mapToLong(Long::longValue).sum(),
-                present == null ? 0 : present.hits.sum(),
-                present == null ? 0 : present.misses.sum(),
-                blocked.size());
-    }
-
-    private static DatabaseStats statsOf(DatabaseId id, KeyspaceState view) {
-        Database database = id.in(view.keyspace());
-        return new DatabaseStats(
-                id.namespace(),
-                id.number(),
-                database.size(),
-                database.expiringCount(),
-                database.usedBytes(),
-                view.memory().policyOf(id));
-    }
-
     /// Like [#whenCurrent], but returns `OK` instead of creating the raft group.
-    private CompletableFuture<Reply> ifCreated(Supplier<CompletableFuture<Reply>> action) {
+    CompletableFuture<Reply> ifCreated(Supplier<CompletableFuture<Reply>> action) {
         return host.groupExists()
                 .thenCompose(
                         exists ->
@@ -376,75 +327,7 @@ final class KeyspaceNode implements KeyspaceService {
                 .exceptionally(_ -> ClusterErrors.NO_QUORUM);
     }
 
-    @Override
-    public CompletableFuture<KeyspaceStats> stats() {
-        return ifCreated(() -> CompletableFuture.completedFuture(Reply.OK))
-                .thenCompose(
-                        reply ->
-                                reply instanceof Reply.Failure(String message)
-                                        ? CompletableFuture.failedFuture(new IOException(message))
-                                        : CompletableFuture.completedFuture(localStats()));
-    }
-
-    @Override
-    public CompletableFuture<Reply> setMemoryLimit(long bytes) {
-        return whenCurrent(
-                () -> {
-                    long max = view().memory().smallestHeapBytes() / 3;
-                    return bytes < 0 || bytes > max
-                            ? error(
-                                    "invalid memory limit %d (allowed: 0 to %d bytes, a third of the smallest heap)"
-                                            .formatted(bytes, max))
-                            : write(new KeyspaceCommand.SetLimit(false, bytes), true);
-                });
-    }
-
-    @Override
-    public CompletableFuture<Reply> setEvictionPolicy(
-            String namespace, int database, EvictionPolicy policy) {
-        if (policy.tracksUsage() && !host.hasLevel6()) {
-            return error(
-                    "the policy "
-                            + policy.externalName()
-                            + " is unavailable until the upgrade is complete: run 'mainstay cluster finalize'");
-        }
-        return isDatabase(database)
-                ? whenCurrent(
-                        () ->
-                                write(
-                                        new KeyspaceCommand.SetPolicy(namespace, database, policy),
-                                        true))
-                : error("DB index is out of range");
-    }
-
-    @Override
-    public CompletableFuture<Reply> removeNamespace(String namespace) {
-        return ifCreated(() -> write(new KeyspaceCommand.RemoveNamespace(namespace), true));
-    }
-
-    @Override
-    public Map<String, Integer> subscriberCounts(String namespace, SubscriptionKind kind) {
-        ClusterClients clients = view().clients();
-        if (!clients.hasLevel6()) {
-            return channels.counts(namespace, kind);
-        }
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        clients.subscribers()
-                .rowsOf(namespace, kind)
-                .forEach(row -> counts.merge(Bytes.latin1(row.name()), row.count(), Integer::sum));
-        return counts;
-    }
-
-    @Override
-    public int subscriberCount(String namespace, SubscriptionKind kind, byte[] name) {
-        ClusterClients clients = view().clients();
-        return clients.hasLevel6()
-                ? clients.subscribers().count(namespace, kind, name)
-                : channels.subscribersOf(new ChannelTable.Name(namespace, kind, new Bytes(name)));
-    }
-
-    @Override
-    public int master() {
+    int master() {
         ClusterClients clients = view().clients();
         if (!isCaughtUp) {
             return -1;
@@ -452,52 +335,14 @@ final class KeyspaceNode implements KeyspaceService {
         return clients.hasLevel6() ? clients.master() : leader();
     }
 
-    @Override
-    public boolean predatesRoles() {
-        return view().isInitialized() ? view().clients().predatesRoles() : !host.hasLevel6();
-    }
-
-    @Override
-    public int maxRequestBytes() {
-        KeyspaceState view = view();
-        if (!view.isInitialized()) {
-            return Budget.maxRequestBytes(host.hasLevel6() ? host.heapBytes() : 0);
-        }
-        return Budget.maxRequestBytes(
-                view.clients().hasLevel6() ? view.memory().smallestHeapBytes() : 0);
-    }
-
-    @Override
-    public long evictedKeys(String namespace, int database) {
-        return evictedKeys.getOrDefault(new DatabaseId(namespace, database), 0L);
-    }
-
-    @Override
-    public CompletableFuture<List<String>> queryConnections(ConnectionQuery query) {
-        return queries.connections(query);
-    }
-
-    @Override
-    public void serveConnections(
-            Function<ConnectionQuery, CompletableFuture<ConnectionQuery.Page>> handler) {
-        queries.handler = handler;
-    }
-
-    @Override
-    public void reportScriptCallsWhile(BooleanSupplier condition) {
-        isMonitored = condition;
-    }
-
-    @Override
-    public int leader() {
+    int leader() {
         RaftGroup group = groupOrMeta();
         return !isDiverged() && (group.hasLiveLeader() || group.isReadableNow())
                 ? group.status().leader()
                 : -1;
     }
 
-    @Override
-    public int syncedReplicas() {
+    int syncedReplicas() {
         return groupOrMeta().status().voters().size() / 2;
     }
 

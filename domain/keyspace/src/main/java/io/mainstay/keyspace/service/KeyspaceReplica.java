@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -37,8 +36,7 @@ final class KeyspaceReplica {
     private static final int REPLAY_STEPS_PER_STATE_BYTE = 20;
 
     final RaftGroup group;
-    final LongAdder hits = new LongAdder();
-    final LongAdder misses = new LongAdder();
+    private final KeyspaceCounters counters;
     final KeyspaceMachine machine;
     final ReadSampler reads = new ReadSampler();
 
@@ -52,9 +50,14 @@ final class KeyspaceReplica {
     /// Confined to the apply thread.
     private long replaySteps;
 
-    /// @param sharedLimitBytes see [KeyspaceHost#sharedLimitBytes]
+    /// @param sharedLimitBytes see [KeyspaceNode#limitBytes]
     KeyspaceReplica(
-            RaftGroup group, KeyspaceMachine machine, Clock clock, LongSupplier sharedLimitBytes) {
+            RaftGroup group,
+            KeyspaceMachine machine,
+            Clock clock,
+            LongSupplier sharedLimitBytes,
+            KeyspaceCounters counters) {
+        this.counters = counters;
         this.sharedLimitBytes = sharedLimitBytes;
         this.group = group;
         this.machine = machine;
@@ -110,6 +113,12 @@ final class KeyspaceReplica {
     }
 
     private KeyspaceCommand withinSharedLimit(KeyspaceCommand command) {
+        if (command instanceof KeyspaceCommand.Routed routed) {
+            return new KeyspaceCommand.Routed(
+                    routed.epoch(),
+                    routed.slot(),
+                    (KeyspaceCommand.OnNamespace) withinSharedLimit(routed.command()));
+        }
         long limitBytes = sharedLimitBytes.getAsLong();
         return command instanceof Execute execute && limitBytes < view().memory().maxBytes()
                 ? new KeyspaceCommand.ExecuteWithin(limitBytes, execute)
@@ -120,15 +129,18 @@ final class KeyspaceReplica {
     ///
     /// @return null if it must go through the log. It has met a key that has expired by this node's
     ///     clock alone, and a later read on another node could still find that key
-    @Nullable CommandOutcome read(Execute command, boolean touchesKeys) {
+    @Nullable CommandOutcome read(Execute command, long epoch, int slot, boolean touchesKeys) {
         KeyspaceState view = view();
+        if (view.epochOf(command.namespace()) != epoch) {
+            return CommandOutcome.MOVED;
+        }
         Execution execution =
                 preview(
                         view.keyspace(),
                         new DatabaseId(command.namespace(), command.database()),
                         command.isResp3(),
                         Math.max(view.timeMs(), group.timeMs()));
-        execution.setTouchesKeys(touchesKeys);
+        execution.confineTo(slot).setTouchesKeys(touchesKeys);
         if (machine.reportsScriptCalls()) {
             execution.collectScriptCalls(Long.MAX_VALUE);
         }
@@ -140,8 +152,8 @@ final class KeyspaceReplica {
         if (execution.hasLevel6()) {
             reads.add(execution);
         }
-        hits.add(execution.hits());
-        misses.add(execution.misses());
+        counters.hits.add(execution.hits());
+        counters.misses.add(execution.misses());
         RuntimeException error = execution.internalError();
         if (error != null) {
             logInternalError(error);
@@ -171,6 +183,16 @@ final class KeyspaceReplica {
                 preview(KeyspaceState.INITIAL.keyspace(), database, isResp3, view().timeMs());
         execution.put(entry.key(), entry.value(), KeyEntry.NO_DEADLINE);
         return execution;
+    }
+
+    /// Runs a blocked `XREAD` on the stream that has woken it.
+    CommandOutcome readStream(KeyEntry stream, Execute retry) {
+        return CommandOutcome.run(
+                retry,
+                previewOf(
+                        stream,
+                        new DatabaseId(retry.namespace(), retry.database()),
+                        retry.isResp3()));
     }
 
     /// Requests a snapshot after much work. A short log of slow scripts would otherwise delay a restart.

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -19,12 +20,17 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The leader's failure detector. It drops the clients of a failed node, and takes over as master
 /// from it. A false alarm is harmless, because a live node registers its clients again. Thread-safe.
 final class NodeProber {
-    static final RpcMethod<Boolean, Boolean> IS_HEALTHY =
+    /// @param run the id that owns the node's clients in the group, or 0 if it has no replica
+    @Encoded
+    record Health(boolean isHealthy, long run) {}
+
+    /// Takes a group id.
+    static final RpcMethod<Integer, Health> HEALTH =
             new RpcMethod<>(
                     RpcMethod.Numbers.KEYSPACE_IS_HEALTHY,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    FieldCodec.FLAG,
-                    FieldCodec.FLAG);
+                    FieldCodec.INT,
+                    FieldCodec.of(Health.class));
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
@@ -55,16 +61,31 @@ final class NodeProber {
             if (node != rpc.transport().self() && probing.add(node)) {
                 rpc.call(
                         node,
-                        IS_HEALTHY,
-                        true,
-                        isHealthy -> {
+                        HEALTH,
+                        replica.id(),
+                        health -> {
                             probing.remove(node);
-                            if (!isHealthy.orElse(false) && !isClosed) {
+                            if (isClosed) {
+                                return;
+                            }
+                            health.ifPresent(known -> dropEndedRuns(clients, node, known.run));
+                            if (!health.map(Health::isHealthy).orElse(false)) {
                                 onFailed(node);
                             }
                         });
             }
         }
+    }
+
+    /// @param clients from before the probe, so that they include no later run
+    private void dropEndedRuns(ClusterClients clients, int node, long presentRun) {
+        clients.runs()
+                .forEach(
+                        (id, run) -> {
+                            if (run.node() == node && id != presentRun) {
+                                write(new KeyspaceCommand.DropClients(id, true));
+                            }
+                        });
     }
 
     private void onFailed(int node) {

@@ -7,19 +7,24 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.keyspace.api.ConnectionQuery;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.state.DatabaseId;
+import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.keyspace.view.KeyEntry;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Collects from all nodes what is in no log: their connections, and their last use of a key. Thread-safe.
+/// Collects from all nodes what is in no log: their connections, their evictions, and their last use of a key. Thread-safe.
 final class NodeQueries {
     @Encoded
     record KeyName(String namespace, int database, byte[] key) {}
@@ -39,19 +44,43 @@ final class NodeQueries {
                     FieldCodec.of(ConnectionQuery.class),
                     FieldCodec.of(ConnectionQuery.Page.class));
 
-    private final KeyspaceNode node;
+    /// Returns a database's evictions by raft group. The key is ignored.
+    static final RpcMethod<KeyName, Map<Integer, Long>> EVICTIONS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.KEYSPACE_EVICTIONS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    FieldCodec.of(KeyName.class),
+                    FieldCodec.LONG.by(FieldCodec.INT));
+
+    private final KeyspaceHost host;
     private final PeerRpc rpc;
 
     volatile Function<ConnectionQuery, CompletableFuture<ConnectionQuery.Page>> handler =
             _ -> CompletableFuture.completedFuture(new ConnectionQuery.Page(List.of(), 0));
 
-    NodeQueries(KeyspaceNode node) {
-        this.node = node;
-        this.rpc = node.host.rpc();
+    NodeQueries(KeyspaceHost host) {
+        this.host = host;
+        this.rpc = host.rpc();
     }
 
-    void start() {
-        rpc.serve(LAST_USE, (_, name, done) -> done.accept(lastUseMs(name)));
+    void start(Collection<KeyspaceNode> hosted, KeyspaceCounters counters) {
+        rpc.serve(
+                LAST_USE,
+                (_, name, done) ->
+                        done.accept(
+                                hosted.stream()
+                                        .map(KeyspaceNode::servingReplica)
+                                        .filter(Objects::nonNull)
+                                        .mapToLong(
+                                                replica -> lastUseMs(replica, replica.view(), name))
+                                        .max()
+                                        .orElse(0)));
+        rpc.serve(
+                EVICTIONS,
+                (_, name, done) ->
+                        done.accept(
+                                counters.evictionsByGroup(
+                                        new DatabaseId(name.namespace, name.database))));
         rpc.serve(
                 CONNECTIONS,
                 (_, query, done) -> {
@@ -60,25 +89,19 @@ final class NodeQueries {
     }
 
     /// As in Redis, loading a key counts as its use.
-    private long lastUseMs(KeyName name) {
-        KeyspaceReplica replica = node.servingReplica();
+    private static long lastUseMs(KeyspaceReplica replica, KeyspaceState view, KeyName name) {
         KeyEntry entry =
-                replica == null
-                        ? null
-                        : new DatabaseId(name.namespace, name.database)
-                                .liveEntry(
-                                        replica.view().keyspace(),
-                                        name.key,
-                                        replica.view().timeMs());
-        if (replica == null || entry == null) {
+                new DatabaseId(name.namespace, name.database)
+                        .liveEntry(view.keyspace(), name.key, view.timeMs());
+        if (entry == null) {
             return 0;
         }
         return entry.localUseMs() == 0 ? replica.loadedMs : entry.localUseMs();
     }
 
     /// Serves `OBJECT IDLETIME`, behind the read barrier.
-    void idleTime(KeyName name, Consumer<Reply> done) {
-        long ownMs = lastUseMs(name);
+    void idleTime(KeyspaceReplica replica, KeyspaceState view, KeyName name, Consumer<Reply> done) {
+        long ownMs = lastUseMs(replica, view, name);
         if (ownMs == 0) {
             done.accept(Reply.NULL);
             return;
@@ -88,14 +111,34 @@ final class NodeQueries {
                 name,
                 responses -> {
                     long lastMs = responses.byNode().values().stream().reduce(ownMs, Math::max);
-                    done.accept(
-                            Reply.of(Math.max(0, node.replica().group.timeMs() - lastMs) / 1000));
+                    done.accept(Reply.of(Math.max(0, replica.group.timeMs() - lastMs) / 1000));
                 });
     }
 
+    /// Counts each group at the replica that has seen the most.
+    CompletableFuture<Long> evictions(String namespace, int database) {
+        CompletableFuture<Long> total = new CompletableFuture<>();
+        rpc.callAll(
+                EVICTIONS,
+                new KeyName(namespace, database, new byte[0]),
+                responses -> {
+                    Map<Integer, Long> byGroup = new TreeMap<>();
+                    responses
+                            .byNode()
+                            .values()
+                            .forEach(
+                                    counts ->
+                                            counts.forEach(
+                                                    (group, count) ->
+                                                            byGroup.merge(
+                                                                    group, count, Math::max)));
+                    total.complete(byGroup.values().stream().reduce(0L, Long::sum));
+                });
+        return total;
+    }
+
     CompletableFuture<List<String>> connections(ConnectionQuery query) {
-        Set<Integer> nodes =
-                new TreeSet<>(node.host.hasLevel6() ? rpc.transport().others() : Set.of());
+        Set<Integer> nodes = new TreeSet<>(host.hasLevel6() ? rpc.transport().others() : Set.of());
         nodes.add(rpc.transport().self());
         CompletableFuture<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (int each : nodes) {

@@ -41,6 +41,19 @@ final class PendingTransaction {
         invocations.add(Invocation.of(arguments));
     }
 
+    /// Takes the reply to a [ShardRequest.Watch], and returns that to `WATCH`.
+    Reply onWatched(List<byte[]> keys, Reply reply) {
+        if (!(reply instanceof Reply.Array(List<Reply> items))) {
+            return reply;
+        }
+        long[] numbers = items.stream().mapToLong(item -> ((Reply.Int) item).value()).toArray();
+        for (int i = 0; i < keys.size(); i++) {
+            watched.add(new WatchedKey((int) numbers[0], keys.get(i), numbers[i + 1]));
+        }
+        missingWatches--;
+        return Reply.OK;
+    }
+
     void addLocal(Supplier<Reply> command) {
         localCommands.put(invocations.size() + localCommands.size(), command);
     }

@@ -5,7 +5,6 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.keyspace.api.BlockingWait;
 import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.Reply;
-import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
 import io.mainstay.keyspace.service.SessionOperation.Kind;
 import io.mainstay.keyspace.state.CommandOutcome;
@@ -21,7 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /// Runs the operations of one session in order. Confined to the session's event loop.
 ///
@@ -38,6 +39,8 @@ final class SessionPipeline {
     /// The outcome of a blocked operation without a retry in flight.
     private static final CommandOutcome SUSPENDED = CommandOutcome.of(Reply.NULL);
 
+    final long epoch;
+    private final Consumer<List<SessionOperation>> onMoved;
     private final KeyspaceNode node;
     private final String namespace;
     private final Executor eventLoop;
@@ -84,11 +87,16 @@ final class SessionPipeline {
     private boolean hasInlineCommit;
     private boolean isClosed;
 
+    /// @param onMoved takes over all pending operations when the group has another epoch. None had an effect
     SessionPipeline(
             KeyspaceNode node,
             String namespace,
+            long epoch,
             Executor eventLoop,
-            KeyspaceSession.Listener listener) {
+            KeyspaceSession.Listener listener,
+            Consumer<List<SessionOperation>> onMoved) {
+        this.epoch = epoch;
+        this.onMoved = onMoved;
         this.node = node;
         this.namespace = namespace;
         this.eventLoop = eventLoop;
@@ -284,15 +292,12 @@ final class SessionPipeline {
     /// Runs the only started operation.
     private void run(SessionOperation operation) {
         if (operation.query != null) {
-            var _ =
-                    operation
-                            .query
-                            .apply(database)
-                            .thenAccept(
-                                    reply -> {
-                                        operation.outcome = CommandOutcome.of(reply);
-                                        schedule();
-                                    });
+            operation.query.accept(
+                    database,
+                    reply -> {
+                        operation.outcome = CommandOutcome.of(reply);
+                        schedule();
+                    });
             return;
         }
         if (operation.step != null) {
@@ -305,6 +310,8 @@ final class SessionPipeline {
                         ? node.replica()
                                 .read(
                                         (Execute) operation.commandFor(database),
+                                        epoch,
+                                        operation.slot,
                                         operation.touchesKeys)
                         : null;
         if (read == null) {
@@ -326,33 +333,21 @@ final class SessionPipeline {
         if (!operation.mayBlock) {
             lastSubmittedNumber = operation.number;
         }
-        operation.outcome = null;
-        replica.write(
-                chain,
-                commandOf(operation),
-                operation.usesDiskReserve,
-                outcome -> {
-                    operation.outcome = outcome;
-                    schedule();
-                });
-    }
-
-    private KeyspaceCommand commandOf(SessionOperation operation) {
-        KeyspaceCommand command = operation.commandFor(database);
         if (operation.needsTicket
                 && operation.ticket == 0
                 && waiter == null
                 && node.view().clients().hasLevel6()) {
             operation.ticket = node.tickets.open();
         }
-        return operation.ticket == 0
-                ? command
-                : new KeyspaceCommand.Pop(
-                        node.run,
-                        operation.ticket,
-                        operation.isLastAttempt,
-                        node.host.sharedLimitBytes(),
-                        (Execute) command);
+        operation.outcome = null;
+        replica.write(
+                chain,
+                operation.entryFor(node, epoch, database),
+                operation.usesDiskReserve,
+                outcome -> {
+                    operation.outcome = outcome;
+                    schedule();
+                });
     }
 
     private boolean finishFirst() {
@@ -387,21 +382,12 @@ final class SessionPipeline {
             node.blocked.suspend(node.replica(), waiter);
             return;
         }
-        Execute first = (Execute) operation.commandFor(database);
-        Execute retry =
-                new Execute(
-                        namespace,
-                        database,
-                        first.isResp3(),
-                        first.isReadOnly(),
-                        first.quotaBytes(),
-                        false,
-                        List.of(),
-                        List.of(KeyspaceCommand.Invocation.of(condition.retry())));
-        operation.command = _ -> retry;
+        Execute retry = operation.onBlocked(database, condition.retry(), node.clock.nanoTime());
         waiter =
                 new BlockedClients.Waiter(
-                        new DatabaseId(namespace, database),
+                        new DatabaseId(namespace, retry.database()),
+                        epoch,
+                        operation,
                         condition,
                         operation.ticket == 0
                                 ? null
@@ -428,15 +414,7 @@ final class SessionPipeline {
         } else if (finalReply != null) {
             reply(CommandOutcome.of(finalReply));
         } else if (blocked.stream instanceof KeyEntry stream) {
-            Execute retry = (Execute) operation.commandFor(database);
-            reply(
-                    CommandOutcome.run(
-                            retry,
-                            node.replica()
-                                    .previewOf(
-                                            stream,
-                                            new DatabaseId(namespace, database),
-                                            retry.isResp3())));
+            reply(node.replica().readStream(stream, (Execute) operation.commandFor(database)));
         } else if (blocked.isWoken) {
             run(operation);
         } else {
@@ -446,9 +424,17 @@ final class SessionPipeline {
     }
 
     private void reply(CommandOutcome outcome) {
-        SessionOperation operation = started.remove();
-        release(operation);
-        Reply reply = operation.ticket == 0 ? outcome.reply() : replyForTicket(outcome);
+        SessionOperation operation = started.getFirst();
+        Reply reply =
+                operation.ticket == 0 || waiter == null
+                        ? outcome.reply()
+                        : waiter.replyFor(outcome);
+        if ((outcome.isMoved() || operation.ticket != 0)
+                && reply.equals(CommandOutcome.MOVED.reply())) {
+            handOver();
+            return;
+        }
+        release(started.remove());
         if (operation.tracker != null && !outcome.scriptReads().isEmpty()) {
             operation.tracker.afterScript(outcome.scriptReads(), node.replica());
         }
@@ -458,10 +444,7 @@ final class SessionPipeline {
         if (operation.kind == Kind.WRITE) {
             onWritten.accept(outcome.version());
         }
-        if (waiter != null) {
-            node.blocked.remove(node.replica(), waiter);
-            waiter = null;
-        }
+        removeWaiter();
         if (outcome.database() >= 0) {
             database = outcome.database();
         }
@@ -470,7 +453,11 @@ final class SessionPipeline {
         } else if (!isClosed) {
             operation.done.accept(node.channels.resolve(namespace, reply));
         }
-        lastRepliedNumber = operation.number;
+        onReplied(operation.number);
+    }
+
+    private void onReplied(long number) {
+        lastRepliedNumber = number;
         Runnable retry = afterNextReply;
         if (retry != null) {
             afterNextReply = null;
@@ -478,13 +465,25 @@ final class SessionPipeline {
         }
     }
 
-    private Reply replyForTicket(CommandOutcome outcome) {
-        boolean isClusterError = outcome.reply() instanceof Reply.Failure && outcome.database() < 0;
-        return waiter != null
-                        && waiter.finalReply instanceof Reply ending
-                        && (ending instanceof Reply.Failure || isClusterError)
-                ? ending
-                : outcome.reply();
+    private void removeWaiter() {
+        if (waiter != null) {
+            node.blocked.remove(node.replica(), waiter);
+            waiter = null;
+        }
+    }
+
+    /// The writes in flight need not be awaited: they follow a rejected one, so they are rejected too.
+    private void handOver() {
+        removeWaiter();
+        if (started.getLast().ticket != 0) {
+            node.tickets.close(started.getLast().ticket, false);
+        }
+        List<SessionOperation> pending = Stream.concat(started.stream(), waiting.stream()).toList();
+        pending.forEach(this::release);
+        started.clear();
+        waiting.clear();
+        onMoved.accept(pending);
+        onReplied(lastNumber);
     }
 
     /// Replies to the client. Elements that it does not receive return to their key.

@@ -61,6 +61,7 @@ public final class AppliedEffects {
     private final Set<String> overflowedNamespaces = new TreeSet<>();
     private final List<VerificationStep> verifications = new ArrayList<>();
     private final List<RuntimeException> internalErrors = new ArrayList<>();
+    private final List<String> fencedNamespaces = new ArrayList<>();
     private final long maxBytes;
     private long eventBytes;
     private long replyBytes;
@@ -196,6 +197,11 @@ public final class AppliedEffects {
     /// Returns the namespaces of which events were dropped.
     public Set<String> overflowedNamespaces() {
         return overflowedNamespaces;
+    }
+
+    /// Returns the namespaces whose epoch has changed.
+    public List<String> fencedNamespaces() {
+        return fencedNamespaces;
     }
 
     public List<VerificationStep> verifications() {

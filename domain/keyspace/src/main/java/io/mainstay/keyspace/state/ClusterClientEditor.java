@@ -189,6 +189,16 @@ final class ClusterClientEditor {
         abandon(unclaimed);
     }
 
+    /// Ends the waits in a namespace, and returns the elements that no node has claimed.
+    void abandonUnclaimed(String namespace) {
+        List<PopTicket> unclaimed =
+                clients.tickets().ofNamespace(namespace).stream()
+                        .filter(ticket -> !ticket.isClaimed())
+                        .toList();
+        unclaimed.forEach(ticket -> machine.onWoken(ticket.id()));
+        abandon(unclaimed);
+    }
+
     /// Undoes the pops, the latest first, and only then serves other waiters.
     private void abandon(List<PopTicket> tickets) {
         TreeMap<Long, Returned> byVersion = new TreeMap<>();

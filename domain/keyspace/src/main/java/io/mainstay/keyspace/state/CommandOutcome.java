@@ -24,12 +24,22 @@ public record CommandOutcome(
         long version,
         List<Execution.ScriptRead> scriptReads,
         List<ScriptCall> scriptCalls) {
+    /// The request was for another epoch of its namespace, and had no effect.
+    public static final CommandOutcome MOVED =
+            of(
+                    new Reply.Failure(
+                            "TRYAGAIN the keys are moving, or their raft group is unreachable; retry"));
+
     public CommandOutcome(Reply reply, int database, @Nullable BlockingWait blockingWait) {
         this(reply, database, blockingWait, 0, List.of(), List.of());
     }
 
     public static CommandOutcome of(Reply reply) {
         return new CommandOutcome(reply, -1, null);
+    }
+
+    public boolean isMoved() {
+        return database < 0 && reply.equals(MOVED.reply);
     }
 
     /// Runs a command, in the same way at apply and on a view.

@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
@@ -41,8 +42,8 @@ import java.util.function.Predicate;
 /// The state machine of all keys. Every replica runs every command and script, so their behaviour is
 /// part of the log's format.
 public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, CommandOutcome> {
-    /// Version 1 is a keyspace below format level 6.
-    private static final int SNAPSHOT_VERSION = 2;
+    /// Version 1 is a keyspace below format level 6, and version 2 one without slot claims.
+    private static final int SNAPSHOT_VERSION = 3;
 
     /// Bounds the replaced values and the messages that earlier commands leave in the heap.
     private static final long STEPS_PER_PUBLISH = 1_000_000;
@@ -55,6 +56,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     private Keyspace keyspace = KeyspaceState.INITIAL.keyspace();
 
     private final ClusterClientEditor editor = new ClusterClientEditor(this);
+    private final SlotMoveEditor moves = new SlotMoveEditor(this);
     private volatile boolean reportsChangedKeys;
     private volatile boolean reportsStreams;
     private volatile BooleanSupplier isMonitored = () -> false;
@@ -124,6 +126,10 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     @Override
     public Applied<CommandOutcome> apply(long offset, long timeMs, KeyspaceCommand command) {
         isJustRestored = false;
+        if (sequence == 0 && command instanceof KeyspaceCommand.MoveStep) {
+            // The first command must set the seed.
+            return Applied.of(CommandOutcome.MOVED);
+        }
         if (!(command instanceof Verification)) {
             if (effects.totalSteps() > STEPS_PER_PUBLISH) {
                 publishWithin(offset);
@@ -133,9 +139,13 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         }
         CommandOutcome outcome = OK;
         switch (command) {
-            case Execute execute -> outcome = run(execute, begin(execute, Long.MAX_VALUE));
-            case ExecuteWithin(long limitBytes, Execute execute) ->
-                    outcome = run(execute, begin(execute, limitBytes));
+            case KeyspaceCommand.OnNamespace request -> outcome = serve(request, 0, HashSlots.ANY);
+            case KeyspaceCommand.Routed routed ->
+                    outcome = serve(routed.command(), routed.epoch(), routed.slot());
+            case KeyspaceCommand.MoveStep step ->
+                    outcome = CommandOutcome.of(moves.apply(step, sequence));
+            case KeyspaceCommand.Evict(long limitBytes) ->
+                    evictWhile(() -> keyspace.usedBytes() > limitBytes, _ -> true);
             case KeyspaceCommand.InitializeAtLevel6(Initialize initialize, int master) -> {
                 initialize(initialize);
                 if (sequence == 1) {
@@ -144,7 +154,6 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             }
             case KeyspaceCommand.SetMaster(int node) ->
                     editor.clients = editor.clients.withMaster(node);
-            case KeyspaceCommand.Pop pop -> outcome = editor.pop(pop, sequence);
             case KeyspaceCommand.ReleaseTickets release -> editor.release(release);
             case KeyspaceCommand.SetSubscribers subscribers ->
                     outcome = editor.setSubscribers(subscribers);
@@ -154,14 +163,6 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             case Expire(int maxKeys) -> expire(maxKeys);
             case SetLimit(boolean isAutomatic, long bytes) ->
                     memory = memory.withLimit(isAutomatic, bytes);
-            case SetPolicy(String namespace, int database, EvictionPolicy policy) ->
-                    memory = memory.withPolicy(new DatabaseId(namespace, database), policy);
-            case SetNotifyFlags(String namespace, int flags) -> {
-                Execution execution = beginMaintenance(new DatabaseId(namespace, 0));
-                execution.setNotifyFlags(flags);
-                commit(execution);
-            }
-            case RemoveNamespace(String namespace) -> outcome = removeNamespace(namespace);
             case Verification verification ->
                     effects.add(offset, timeMs, verification, frozenState());
         }
@@ -175,6 +176,29 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             effects = effects.successorInBatch();
         }
         return Applied.of(outcome);
+    }
+
+    private CommandOutcome serve(KeyspaceCommand.OnNamespace request, long epoch, int slot) {
+        if (moves.claimOf(request.namespace()).epoch() != epoch) {
+            return CommandOutcome.MOVED;
+        }
+        return switch (request) {
+            case Execute execute -> run(execute, begin(execute, Long.MAX_VALUE).confineTo(slot));
+            case ExecuteWithin(long limitBytes, Execute execute) ->
+                    run(execute, begin(execute, limitBytes).confineTo(slot));
+            case KeyspaceCommand.Pop pop -> editor.pop(pop, sequence);
+            case SetPolicy(String namespace, int database, EvictionPolicy policy) -> {
+                memory = memory.withPolicy(new DatabaseId(namespace, database), policy);
+                yield OK;
+            }
+            case SetNotifyFlags(String namespace, int flags) -> {
+                Execution execution = beginMaintenance(new DatabaseId(namespace, 0));
+                execution.setNotifyFlags(flags);
+                commit(execution);
+                yield OK;
+            }
+            case RemoveNamespace(String namespace) -> removeNamespace(namespace);
+        };
     }
 
     /// Publishes between two commands of a batch, which may hold any number of large scripts. The
@@ -340,6 +364,20 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         return memory;
     }
 
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    void replace(Keyspace newKeyspace, MemorySettings newMemory) {
+        keyspace = newKeyspace;
+        memory = newMemory;
+    }
+
+    void onFenced(String namespace) {
+        editor.abandonUnclaimed(namespace);
+        effects.fencedNamespaces().add(namespace);
+    }
+
     long nowMs() {
         return nowMs;
     }
@@ -403,13 +441,13 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public KeyspaceState frozenState() {
-        return new KeyspaceState(sequence, nowMs, memory, keyspace, editor.clients);
+        return new KeyspaceState(sequence, nowMs, memory, keyspace, editor.clients, moves.claims);
     }
 
     @Override
     public void restore(int version, StoredInput section) {
         Check.that(
-                version == 1 || version == SNAPSHOT_VERSION,
+                version >= 1 && version <= SNAPSHOT_VERSION,
                 "keyspace snapshot has unsupported version %d",
                 version);
         KeyspaceState restored = KeyspaceState.read(new FieldReader(section), version > 1);
@@ -418,6 +456,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         memory = restored.memory();
         keyspace = restored.keyspace();
         editor.clients = restored.clients();
+        moves.claims = restored.claims();
         effects = new AppliedEffects(maxEffectBytes);
         isJustRestored = true;
     }
@@ -429,7 +468,10 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public int writtenVersion() {
-        return editor.clients.hasLevel6() ? SNAPSHOT_VERSION : 1;
+        if (!editor.clients.hasLevel6()) {
+            return 1;
+        }
+        return moves.claims.isEmpty() ? 2 : SNAPSHOT_VERSION;
     }
 
     @Override

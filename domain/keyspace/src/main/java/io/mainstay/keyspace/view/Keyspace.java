@@ -51,6 +51,21 @@ public record Keyspace(
                         digest * 31 + name.hashCode());
     }
 
+    /// Replaces a namespace's data, and raises the version.
+    public Keyspace withNamespace(String name, NamespaceData data, long newVersion) {
+        return new Keyspace(
+                hasher,
+                namespaces.with(name, data),
+                removals,
+                newVersion,
+                usedBytes + data.usedBytes() - namespace(name).usedBytes(),
+                digest * 31 + data.usedBytes());
+    }
+
+    public Keyspace withVersion(long newVersion) {
+        return new Keyspace(hasher, namespaces, removals, newVersion, usedBytes, digest);
+    }
+
     /// Returns the earliest deadline, or `Long.MAX_VALUE`.
     public long nextDeadlineMs() {
         long next = Long.MAX_VALUE;

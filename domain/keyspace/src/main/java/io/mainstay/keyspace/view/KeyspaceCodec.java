@@ -31,20 +31,24 @@ public final class KeyspaceCodec {
         writeRemovals(keyspace.removals(), out);
         out.number(keyspace.namespaces().size());
         for (String name : keyspace.namespaceNames()) {
-            NamespaceData data = keyspace.namespace(name);
-            out.text(name).number(data.notifyFlags());
-            writeScripts(data.scripts(), out, drain);
-            if (hasLevel6) {
-                out.number(data.libraries().size());
-                for (FunctionLibrary library : data.libraries()) {
-                    FunctionLibrary.CODEC.write(out, library);
-                    drain.accept(out);
-                }
+            writeNamespace(keyspace.namespace(name), hasLevel6, out.text(name), drain);
+        }
+    }
+
+    static void writeNamespace(
+            NamespaceData data, boolean hasLevel6, FieldWriter out, Consumer<FieldWriter> drain) {
+        out.number(data.notifyFlags());
+        writeScripts(data.scripts(), out, drain);
+        if (hasLevel6) {
+            out.number(data.libraries().size());
+            for (FunctionLibrary library : data.libraries()) {
+                FunctionLibrary.CODEC.write(out, library);
+                drain.accept(out);
             }
-            out.number(data.databaseCount());
-            for (int i = 0; i < data.databaseCount(); i++) {
-                writeDatabase(data.database(i), hasLevel6, out, drain);
-            }
+        }
+        out.number(data.databaseCount());
+        for (int i = 0; i < data.databaseCount(); i++) {
+            writeDatabase(data.database(i), hasLevel6, out, drain);
         }
     }
 
@@ -57,23 +61,26 @@ public final class KeyspaceCodec {
         long usedBytes = 0;
         for (int left = in.count(1); left > 0; left--) {
             String name = in.text();
-            NamespaceData data =
-                    NamespaceData.EMPTY
-                            .withNotifyFlags((int) in.number())
-                            .withScripts(readScripts(in));
-            if (hasLevel6) {
-                data =
-                        data.withLibraries(
-                                CountedTree.of(in.list(() -> FunctionLibrary.CODEC.read(in))));
-            }
-            int databases = in.count(1);
-            for (int i = 0; i < databases; i++) {
-                data = data.withDatabase(i, readDatabase(in, hasher, hasLevel6));
-            }
+            NamespaceData data = readNamespace(in, hasher, hasLevel6);
             namespaces = namespaces.with(name, data);
             usedBytes += data.usedBytes();
         }
         return new Keyspace(hasher, namespaces, removals, version, usedBytes, digest);
+    }
+
+    static NamespaceData readNamespace(FieldReader in, KeyHasher hasher, boolean hasLevel6) {
+        NamespaceData data =
+                NamespaceData.EMPTY.withNotifyFlags((int) in.number()).withScripts(readScripts(in));
+        if (hasLevel6) {
+            data =
+                    data.withLibraries(
+                            CountedTree.of(in.list(() -> FunctionLibrary.CODEC.read(in))));
+        }
+        int databases = in.count(1);
+        for (int i = 0; i < databases; i++) {
+            data = data.withDatabase(i, readDatabase(in, hasher, hasLevel6));
+        }
+        return data;
     }
 
     private static void writeRemovals(RemovalVersions removals, FieldWriter out) {

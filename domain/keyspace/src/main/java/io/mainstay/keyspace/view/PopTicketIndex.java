@@ -54,6 +54,12 @@ public record PopTicketIndex(
                 byId.countWhile(ticket -> ticket.id().run() <= run));
     }
 
+    public List<PopTicket> ofNamespace(String namespace) {
+        return byId.slice(0, byId.size()).stream()
+                .filter(ticket -> ticket.request().namespace().equals(namespace))
+                .toList();
+    }
+
     public @Nullable PopTicket firstWaiter(
             String namespace, int database, byte[] key, String type) {
         int at = waits.countWhile(wait -> wait.orderTo(namespace, database, key, type) < 0);

@@ -1,6 +1,5 @@
 package io.mainstay.keyspace.service;
 
-import io.mainstay.common.NamespaceQuota;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
@@ -8,19 +7,14 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
-import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.state.CommandOutcome;
-import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
-import io.mainstay.platform.Platform;
 
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -28,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -52,8 +45,7 @@ final class KeyspaceWorkload implements SimWorkload {
 
     private final Bug bug;
     private final SimulatedRpcNetwork network = new SimulatedRpcNetwork();
-    private final Map<Integer, ReplicatedService<KeyspaceMachine, CommandOutcome>> services =
-            new TreeMap<>();
+    private final Map<Integer, KeyspaceMachines> services = new TreeMap<>();
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final CheckedClients clients = new CheckedClients(this::fail);
     private final CheckedTaskQueue tasks = new CheckedTaskQueue();
@@ -74,14 +66,11 @@ final class KeyspaceWorkload implements SimWorkload {
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-        ReplicatedService<KeyspaceMachine, CommandOutcome> service =
-                ReplicatedService.builder(
-                                MachineId.KEYSPACE, _ -> true, _ -> new KeyspaceMachine(1 << 20))
-                        .build();
+        KeyspaceMachines service = KeyspaceMachines.of(0, _ -> true, 1 << 20);
         if (group == 0) {
             services.put(host.node(), service);
         }
-        return ReplicatedService.machinesFor(GroupInfo.of(group), List.of(service));
+        return service.createFor(GroupInfo.of(group));
     }
 
     @Override
@@ -184,8 +173,10 @@ final class KeyspaceWorkload implements SimWorkload {
                 return violation;
             }
             if (!view.clients().tickets().byId().isEmpty()
-                    || node.service.subscriberCount(
-                                    "default", SubscriptionKind.CHANNEL, Bytes.latin1("appends"))
+                    || node.server
+                                    .localDescription("default")
+                                    .subscriberCount(
+                                            SubscriptionKind.CHANNEL, Bytes.latin1("appends"))
                             != nodes.size()) {
                 return "stale tickets or subscribers";
             }
@@ -232,9 +223,8 @@ final class KeyspaceWorkload implements SimWorkload {
     }
 
     /// One run of a node.
-    private final class Node implements KeyspaceHost {
-        final SimHost host;
-        final PeerRpc rpc;
+    private final class Node extends SimulatedKeyspaceHost {
+        final KeyspaceServer server;
         final Executor loop;
         final KeyspaceNode service;
         final List<SessionConnection> connections = new ArrayList<>();
@@ -242,13 +232,11 @@ final class KeyspaceWorkload implements SimWorkload {
         boolean isVerified;
 
         Node(SimHost host) {
-            this.host = host;
-            rpc = new PeerRpc(network.link(host));
+            super(host, network.link(host));
             loop = host.eventLoop(1_000_000);
-            service = new KeyspaceNode(this);
-            service.start(
-                    services.get(host.node()),
-                    host.startRuntime(rpc, KeyspaceWorkload.this::withBug));
+            server = new KeyspaceServer(this, services.get(host.node()));
+            service = server.home;
+            server.start(host.startRuntime(rpc, KeyspaceWorkload.this::withBug));
             if (bug == Bug.NO_WAKE_UPS) {
                 service.replica().machine.observe(_ -> {});
             }
@@ -304,67 +292,16 @@ final class KeyspaceWorkload implements SimWorkload {
                     });
         }
 
-        @Override
-        public Platform platform() {
-            return host.platform();
-        }
-
-        @Override
-        public PeerRpc rpc() {
-            return rpc;
-        }
-
-        @Override
-        public long heapBytes() {
-            return (64L + host.node()) << 20;
-        }
-
         /// Differs between the nodes, and is below the limit in the log on all but the last.
         @Override
         public long sharedLimitBytes() {
             return (6L * host.node()) << 20;
         }
 
-        @Override
-        public long quotaBytes(String namespace) {
-            return NamespaceQuota.UNLIMITED;
-        }
-
-        @Override
-        public long newSecret() {
-            return host.random().nextLong();
-        }
-
-        @Override
-        public boolean isFinalized() {
-            return true;
-        }
-
         /// The first part of a run has the behaviour of the previous release.
         @Override
         public boolean hasLevel6() {
             return bug != Bug.NO_TICKETS && appends() > 5;
-        }
-
-        @Override
-        public void requestGroup() {}
-
-        @Override
-        public CompletableFuture<Boolean> groupExists() {
-            return CompletableFuture.completedFuture(true);
-        }
-
-        @Override
-        public RaftGroup meta() {
-            return host.group(0);
-        }
-
-        @Override
-        public void resign() {}
-
-        @Override
-        public void runInBackground(Runnable task) {
-            host.schedule(20 * MS, task);
         }
     }
 
@@ -379,7 +316,7 @@ final class KeyspaceWorkload implements SimWorkload {
 
         SessionConnection(Node node) {
             this.node = node;
-            session = node.service.openSession("default", node.loop, this);
+            session = node.server.openSession("default", node.loop, this);
         }
 
         @Override

@@ -1831,6 +1831,42 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/shards:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    get:
+      tags: [redis]
+      operationId: redisShards
+      summary: Returns the raft groups that hold the namespace's keys, as this node knows them. Requires the VIEWER role.
+      responses:
+        "200":
+          description: The shards.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisShards" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    put:
+      tags: [redis]
+      operationId: setRedisShards
+      summary: Splits the namespace by hash slot, or merges it. Requires an OPERATOR that is not bound to namespaces.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [count]
+              properties:
+                count: { type: integer, minimum: 1, maximum: 64, description: "The number of shards. Above 1, clients must use Redis Cluster's protocol." }
+      responses:
+        "200":
+          description: The number is stored, and slots move in the background.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/redis/databases/{database}:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -7030,7 +7066,7 @@ components:
         name: { type: string }
         keys: { type: integer }
     RedisStatus:
-      description: The memory of the whole keyspace, and the databases of one namespace.
+      description: The memory of all keys on the fullest node, and the databases of one namespace.
       type: object
       required: [usedBytes, maxBytes, automaticLimit, databases]
       properties:
@@ -7038,6 +7074,25 @@ components:
         maxBytes: { type: integer }
         automaticLimit: { type: boolean }
         databases: { type: array, items: { $ref: "#/components/schemas/RedisDatabase" } }
+    RedisShards:
+      description: The placement of a namespace's Redis keys.
+      type: object
+      required: [count, settled, shards]
+      properties:
+        count: { type: integer, description: "The requested number of shards." }
+        settled: { type: boolean, description: "Whether no slots are moving or due to move." }
+        problem: { type: string, description: "The reason why slots do not move." }
+        shards: { type: array, items: { $ref: "#/components/schemas/RedisShard" } }
+    RedisShard:
+      description: A raft group with some hash slots of a namespace.
+      type: object
+      required: [group, slots, slotCount, voters]
+      properties:
+        group: { type: string }
+        slots: { type: string, description: "Ranges, separated by spaces." }
+        slotCount: { type: integer }
+        leader: { type: integer, description: "A raft id. Absent if no leader is known." }
+        voters: { type: array, items: { type: integer } }
     RedisDatabase:
       description: A Redis database.
       type: object
@@ -7088,7 +7143,7 @@ components:
       properties:
         results: { type: array, items: { type: integer }, description: "For each command its integer reply, the size of its array, or 0." }
         timeMs: { type: integer, description: "The time of the keyspace." }
-        evictedKeys: { type: integer, description: "The keys that the database has evicted since this node started." }
+        evictedKeys: { type: integer, description: "The keys that the database has evicted since its nodes started." }
     CacheKey:
       description: "A key of a shared cache."
       type: object

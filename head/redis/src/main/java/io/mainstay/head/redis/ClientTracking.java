@@ -103,8 +103,21 @@ final class ClientTracking {
         } else {
             connection
                     .session()
-                    .whenCurrent(() -> connection.finishWith(start(request)), connection::finish);
+                    .whenCurrent(
+                            () -> connection.finishWith(start(request).thenCompose(this::confirm)),
+                            connection::finish);
         }
+    }
+
+    /// Delays `OK` until the nodes that hold the keys track them.
+    private CompletableFuture<Reply> confirm(Reply started) {
+        CompletableFuture<Reply> confirmed = new CompletableFuture<>();
+        if (started instanceof Reply.Failure) {
+            confirmed.complete(started);
+        } else {
+            connection.session().replicateSubscriptions(confirmed::complete);
+        }
+        return confirmed;
     }
 
     private static @Nullable Request parse(byte[][] args) {

@@ -1,27 +1,28 @@
 package io.mainstay.head.redis;
 
 import io.mainstay.head.base.ClusterListeners.Listener;
-import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.SlotSet;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Answers one `CLUSTER` query from the [RedisTopology]: one shard has all slots.
+/// Answers one `CLUSTER` query from the [SlotMasters].
 final class ClusterCommands {
-    private static final int SLOTS = 16_384;
-    private static final int CRC16_POLYNOMIAL = 0x1021;
+    private static final int SLOTS = HashSlots.COUNT;
 
     private final RedisTopology topology;
-    private final RedisTopology.View view;
-    private final Listener master;
+    private final SlotMasters view;
 
-    private ClusterCommands(RedisTopology topology, RedisTopology.View view, Listener master) {
+    private ClusterCommands(RedisTopology topology, SlotMasters view) {
         this.topology = topology;
         this.view = view;
-        this.master = master;
     }
 
     static void register(CommandRouter router) {
@@ -35,7 +36,7 @@ final class ClusterCommands {
                                 query.view.nodes().stream()
                                         .map(query::nodeLine)
                                         .collect(Collectors.joining())));
-        router.add("cluster|info", 2, (connection, _) -> info(RedisTopology.of(connection)));
+        router.add("cluster|info", 2, (connection, _) -> info(SlotMasters.of(connection)));
         router.add(
                 "cluster|myid",
                 2,
@@ -45,10 +46,17 @@ final class ClusterCommands {
                                         .head()
                                         .topology()
                                         .nameOf(connection.head().topology().self())));
-        router.add("cluster|keyslot", 3, (_, args) -> Reply.of(slot(Bytes.latin1(args[2]))));
-        // Reads are linearizable at every node, and slots never move.
-        for (String name : List.of("readonly", "readwrite", "asking")) {
-            router.add(name, 1, (_, _) -> Reply.OK);
+        router.add("cluster|keyslot", 3, (_, args) -> Reply.of(HashSlots.of(args[2])));
+        // A slot moves at one instant, so there is no ASK redirection.
+        router.add("asking", 1, (_, _) -> Reply.OK);
+        for (String name : List.of("readonly", "readwrite")) {
+            router.add(
+                    name,
+                    1,
+                    (connection, _) -> {
+                        connection.redirector().servesAllSlots = name.equals("readonly");
+                        return Reply.OK;
+                    });
         }
     }
 
@@ -59,23 +67,32 @@ final class ClusterCommands {
                 2,
                 RedisTopology.awaitingMaster(
                         (connection, _) -> {
-                            RedisTopology.View view = RedisTopology.of(connection);
-                            Listener master = view.master();
-                            return master == null
+                            SlotMasters view = SlotMasters.of(connection);
+                            return view.slotsByMaster().isEmpty()
                                     ? new Reply.Failure("CLUSTERDOWN this node reaches no leader")
                                     : query.apply(
                                             new ClusterCommands(
-                                                    connection.head().topology(), view, master));
+                                                    connection.head().topology(), view));
                         }));
     }
 
-    private Stream<Listener> masterFirst() {
-        return Stream.concat(Stream.of(master), view.replicas().stream());
+    private Reply slots() {
+        Map<Integer, Reply> byFirstSlot = new TreeMap<>();
+        view.slotsByMaster()
+                .forEach(
+                        (master, slots) ->
+                                slots.ranges()
+                                        .forEach(
+                                                range ->
+                                                        byFirstSlot.put(
+                                                                range.first(),
+                                                                slotRange(master, range))));
+        return new Reply.Array(List.copyOf(byFirstSlot.values()));
     }
 
-    private Reply slots() {
+    private Reply slotRange(Listener master, SlotSet.Range range) {
         Stream<Reply> nodes =
-                masterFirst()
+                view.shardOf(master)
                         .filter(node -> node.isReachable() || node.equals(master))
                         .map(
                                 node ->
@@ -84,16 +101,26 @@ final class ClusterCommands {
                                                 node.address().getPort(),
                                                 topology.nameOf(node.node()),
                                                 Replies.map()));
-        return Reply.array(Replies.array(Stream.concat(Stream.of(0, SLOTS - 1), nodes).toArray()));
+        return Replies.array(
+                Stream.concat(Stream.of(range.first(), range.last()), nodes).toArray());
     }
 
     private Reply shards() {
-        return Reply.array(
-                Replies.map(
-                        "slots",
-                        Replies.array(0, SLOTS - 1),
-                        "nodes",
-                        new Reply.Array(masterFirst().map(this::shardNode).toList())));
+        return new Reply.Array(
+                view.slotsByMaster().entrySet().stream()
+                        .map(each -> shard(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    private Reply shard(Listener master, SlotSet slots) {
+        return Replies.map(
+                "slots",
+                Replies.array(
+                        slots.ranges().stream()
+                                .flatMap(range -> Stream.of(range.first(), range.last()))
+                                .toArray()),
+                "nodes",
+                new Reply.Array(view.shardOf(master).map(this::shardNode).toList()));
     }
 
     private Reply shardNode(Listener node) {
@@ -108,7 +135,7 @@ final class ClusterCommands {
                 "endpoint",
                 host,
                 "role",
-                node.equals(master) ? "master" : "replica",
+                view.slotsByMaster().containsKey(node) ? "master" : "replica",
                 "replication-offset",
                 0,
                 "health",
@@ -116,6 +143,7 @@ final class ClusterCommands {
     }
 
     private String nodeLine(Listener node) {
+        Listener master = Objects.requireNonNull(view.masterOf(node.node()));
         boolean isMaster = node.equals(master);
         String flags =
                 (node.node() == topology.self() ? "myself," : "")
@@ -129,11 +157,11 @@ final class ClusterCommands {
                         flags,
                         isMaster ? "-" : topology.nameOf(master.node()),
                         node.isReachable() ? "connected" : "disconnected",
-                        isMaster ? " 0-" + (SLOTS - 1) : "");
+                        isMaster ? " " + view.slotsByMaster().get(node) : "");
     }
 
-    private static Reply info(RedisTopology.View view) {
-        int served = view.master() == null ? 0 : SLOTS;
+    private static Reply info(SlotMasters view) {
+        int served = view.slotsByMaster().isEmpty() ? 0 : SLOTS;
         return Replies.text(
                 InfoCommands.lines(
                         Stream.of(
@@ -143,23 +171,8 @@ final class ClusterCommands {
                                 "cluster_slots_pfail:0",
                                 "cluster_slots_fail:" + (SLOTS - served),
                                 "cluster_known_nodes:" + view.nodes().size(),
-                                "cluster_size:1",
+                                "cluster_size:" + Math.max(1, view.slotsByMaster().size()),
                                 "cluster_current_epoch:1",
                                 "cluster_my_epoch:1")));
-    }
-
-    /// Returns the CRC-16/XMODEM of the key, or of its `{hash tag}`, modulo the number of slots.
-    private static int slot(String key) {
-        int open = key.indexOf('{');
-        int close = key.indexOf('}', open + 1);
-        String hashed = open >= 0 && close > open + 1 ? key.substring(open + 1, close) : key;
-        int crc = 0;
-        for (int i = 0; i < hashed.length(); i++) {
-            crc ^= hashed.charAt(i) << 8;
-            for (int bit = 0; bit < Byte.SIZE; bit++) {
-                crc = (crc << 1) ^ ((crc & 0x8000) == 0 ? 0 : CRC16_POLYNOMIAL);
-            }
-        }
-        return crc & (SLOTS - 1);
     }
 }

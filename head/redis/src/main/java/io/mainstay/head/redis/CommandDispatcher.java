@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -186,6 +187,14 @@ final class CommandDispatcher {
                     Replies.error(
                             "a transaction may have %d server commands of %d bytes each"
                                     .formatted(MAX_QUEUED_COMMANDS, MAX_QUEUED_BYTES)));
+        } else if (handler instanceof ServerCommand.Linearizable) {
+            AtomicReference<@Nullable Reply> error = new AtomicReference<>();
+            connection.session().whenSubscribersAreKnown(() -> {}, error::set);
+            connection
+                    .session()
+                    .executeLocal(
+                            () -> error.get() instanceof Reply failed ? failed : run(handler, args),
+                            call);
         } else {
             connection.session().executeLocal(() -> run(handler, args), call);
         }
@@ -246,7 +255,7 @@ final class CommandDispatcher {
                 deferred = call;
                 connection
                         .session()
-                        .whenCurrent(
+                        .whenSubscribersAreKnown(
                                 () -> finishDeferred(run(handler, args)), this::finishDeferred);
             }
             case ServerCommand.Immediate handler -> call.accept(run(handler, args));

@@ -8,6 +8,7 @@ import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.GlobPattern;
 import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.keyspace.api.NamespaceDescription;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.api.Reply;
@@ -45,7 +46,7 @@ final class ConfigCommands {
                 "timeout",
                 "0",
                 "cluster-enabled",
-                connection.head().reportsClusterEnabled() ? "yes" : "no",
+                InfoCommands.isClusterEnabled(connection) ? "yes" : "no",
                 "databases",
                 "" + RedisCommands.DATABASES,
                 "maxclients",
@@ -81,18 +82,18 @@ final class ConfigCommands {
                         .toList();
         KeyspaceSession session = connection.session();
         session.whenCurrent(
-                () -> connection.finish(matching(connection, session.keyspaceEvents(), patterns)),
+                () -> connection.finish(matching(connection, session.description(), patterns)),
                 connection::finish);
     }
 
     private static Reply matching(
-            RedisConnection connection, String events, List<byte[]> patterns) {
+            RedisConnection connection, NamespaceDescription namespace, List<byte[]> patterns) {
         KeyspaceStats stats = connection.head().keyspace().localStats();
         Map<String, String> parameters = new TreeMap<>(fixedParameters(connection));
         parameters.putAll(connection.head().slowLog().parameters());
-        parameters.put(EVENTS, events);
+        parameters.put(EVENTS, namespace.keyspaceEvents());
         parameters.put(MAX_MEMORY, Long.toString(stats.maxBytes()));
-        parameters.put(POLICY, policy(connection, stats).externalName());
+        parameters.put(POLICY, namespace.evictionPolicy(connection.database()).externalName());
         parameters
                 .keySet()
                 .removeIf(

@@ -158,7 +158,7 @@ final class ConnectionCommands {
                 "mode",
                 InfoCommands.mode(connection),
                 "role",
-                connection.head().topology().isMaster() ? "master" : "replica",
+                ReplicationRole.of(connection).isMaster() ? "master" : "replica",
                 "modules",
                 Reply.EMPTY_ARRAY);
     }

@@ -47,20 +47,16 @@ final class InfoCommands {
                                                         .topology()
                                                         .masterNames()
                                                         .toArray()))
-                                : ReplicationRole.of(connection.head().topology()).toReply(),
+                                : ReplicationRole.of(connection).toReply(),
                 ON_SENTINEL_PORT);
         router.add(
                 "wait",
                 3,
-                (connection, args) ->
-                        ifCounts(args, Reply.of(connection.head().keyspace().syncedReplicas())));
+                (connection, args) -> ifCounts(args, Reply.of(syncedReplicas(connection))));
         router.add(
                 "waitaof",
                 4,
-                (connection, args) ->
-                        ifCounts(
-                                args,
-                                Replies.array(1, connection.head().keyspace().syncedReplicas())));
+                (connection, args) -> ifCounts(args, Replies.array(1, syncedReplicas(connection))));
         router.add(
                 "lastsave",
                 1,
@@ -83,6 +79,23 @@ final class InfoCommands {
         router.addUnsupported("use the console or /metrics", "latency", "debug");
     }
 
+    private static int syncedReplicas(RedisConnection connection) {
+        return connection.head().keyspace().syncedReplicas(connection.login().namespace());
+    }
+
+    private static int subscribedNames(RedisConnection connection, SubscriptionKind kind) {
+        return connection
+                .head()
+                .keyspace()
+                .localDescription(connection.login().namespace())
+                .subscriberCounts(kind)
+                .size();
+    }
+
+    static boolean isClusterEnabled(RedisConnection connection) {
+        return connection.head().reportsClusterEnabled() || SlotMasters.isSplit(connection);
+    }
+
     private static Reply ifCounts(byte[][] args, Reply reply) {
         return Replies.from(args, 1).stream()
                         .allMatch(
@@ -94,7 +107,10 @@ final class InfoCommands {
     }
 
     static String mode(RedisConnection connection) {
-        return connection.isSentinelPort() ? "sentinel" : "standalone";
+        if (connection.isSentinelPort()) {
+            return "sentinel";
+        }
+        return SlotMasters.isSplit(connection) ? "cluster" : "standalone";
     }
 
     private static Reply info(RedisConnection connection, byte[][] args) {
@@ -172,11 +188,9 @@ final class InfoCommands {
                             "instantaneous_ops_per_sec:" + stats.commandsPerSecond,
                             "rejected_connections:" + stats.rejectedConnections,
                             "pubsub_channels:"
-                                    + PubSubCommands.counts(connection, SubscriptionKind.CHANNEL)
-                                            .size(),
+                                    + subscribedNames(connection, SubscriptionKind.CHANNEL),
                             "pubsub_patterns:"
-                                    + PubSubCommands.counts(connection, SubscriptionKind.PATTERN)
-                                            .size(),
+                                    + subscribedNames(connection, SubscriptionKind.PATTERN),
                             "total_net_input_bytes:" + stats.inputBytes,
                             "total_net_output_bytes:" + stats.outputBytes,
                             "total_error_replies:" + stats.errorReplies,
@@ -184,9 +198,9 @@ final class InfoCommands {
                             "evicted_keys:" + keyspace.evictedKeys(),
                             "keyspace_hits:" + keyspace.hits(),
                             "keyspace_misses:" + keyspace.misses());
-            case "Replication" -> ReplicationRole.of(head.topology()).fields();
+            case "Replication" -> ReplicationRole.of(connection).fields();
             case "Cluster" ->
-                    Stream.of("cluster_enabled:" + (head.reportsClusterEnabled() ? 1 : 0));
+                    Stream.of("cluster_enabled:" + (isClusterEnabled(connection) ? 1 : 0));
             case "Sentinel" ->
                     Stream.of(
                             "sentinel_masters:" + head.topology().masterNames().size(),

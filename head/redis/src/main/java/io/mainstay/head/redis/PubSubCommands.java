@@ -236,8 +236,8 @@ final class PubSubCommands {
                 Reply.of(connection.subscriptions().confirmedCount(kind)));
     }
 
-    static Map<String, Integer> counts(RedisConnection connection, SubscriptionKind kind) {
-        return connection.head().keyspace().subscriberCounts(connection.login().namespace(), kind);
+    private static Map<String, Integer> counts(RedisConnection connection, SubscriptionKind kind) {
+        return connection.session().description().subscriberCounts(kind);
     }
 
     private static Reply channels(Map<String, Integer> counts, byte[][] args) {
@@ -260,14 +260,9 @@ final class PubSubCommands {
                                                 Reply.bulk(name),
                                                 Reply.of(
                                                         connection
-                                                                .head()
-                                                                .keyspace()
-                                                                .subscriberCount(
-                                                                        connection
-                                                                                .login()
-                                                                                .namespace(),
-                                                                        kind,
-                                                                        name))))
+                                                                .session()
+                                                                .description()
+                                                                .subscriberCount(kind, name))))
                         .toList());
     }
 }

@@ -64,6 +64,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     private final boolean isSentinelPort;
     private final ClientDetails details;
     private final SentinelWatch sentinelWatch = new SentinelWatch();
+    private final ClusterRedirector redirector = new ClusterRedirector(this);
     private final Runnable advanceTask = this::onScheduled;
 
     // Set by addHandlers.
@@ -433,6 +434,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public ClusterRedirector redirector() {
+        return redirector;
+    }
+
+    @Override
     public boolean isWritable() {
         return buffers.isWritable();
     }
@@ -540,6 +546,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
         login = new RedisLogin(head.authenticator(), channel);
         buffers.encoder().setResp3(false);
         details.name = "";
+        redirector.servesAllSlots = false;
     }
 
     boolean isInTransaction() {

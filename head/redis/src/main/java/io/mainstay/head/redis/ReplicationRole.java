@@ -3,6 +3,8 @@ package io.mainstay.head.redis;
 import io.mainstay.head.base.ClusterListeners;
 import io.mainstay.keyspace.api.Reply;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.stream.Stream;
 
 /// This node's role in `ROLE` and `INFO`. The master lists no replicas, because Redisson would
@@ -10,14 +12,21 @@ import java.util.stream.Stream;
 ///
 /// @param host that of the master, like `port`, which is 0 while this node knows none
 record ReplicationRole(boolean isMaster, String host, int port) {
-    static ReplicationRole of(RedisTopology topology) {
-        ClusterListeners.Listener master = topology.master();
+    static ReplicationRole of(RedisConnection connection) {
+        RedisTopology topology = connection.head().topology();
+        if (SlotMasters.isSplit(connection)) {
+            ClusterListeners.Listener master = SlotMasters.of(connection).masterOf(topology.self());
+            return of(master != null && master.node() == topology.self(), master);
+        }
+        return of(topology.isMaster(), topology.master());
+    }
+
+    private static ReplicationRole of(
+            boolean isMaster, ClusterListeners.@Nullable Listener master) {
         return master == null
-                ? new ReplicationRole(topology.isMaster(), "0.0.0.0", 0)
+                ? new ReplicationRole(isMaster, "0.0.0.0", 0)
                 : new ReplicationRole(
-                        topology.isMaster(),
-                        master.address().getHostString(),
-                        master.address().getPort());
+                        isMaster, master.address().getHostString(), master.address().getPort());
     }
 
     Reply toReply() {

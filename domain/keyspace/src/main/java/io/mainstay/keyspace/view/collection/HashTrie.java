@@ -178,6 +178,39 @@ public final class HashTrie<E extends Keyed> {
                 });
     }
 
+    /// Visits the elements that `other` does not share with this trie, and skips shared subtrees.
+    public void forEachNotIn(HashTrie<E> other, Consumer<E> action) {
+        visitUnshared(
+                other,
+                element -> {
+                    if (other.get(element.key(), element.hash()) != element) {
+                        action.accept(element);
+                    }
+                });
+    }
+
+    private void visitUnshared(HashTrie<?> other, Consumer<E> action) {
+        int remainingBits = bitmap;
+        for (Object slot : slots) {
+            int bit = Integer.lowestOneBit(remainingBits);
+            remainingBits ^= bit;
+            Object counterpart =
+                    (other.bitmap & bit) == 0
+                            ? EMPTY
+                            : other.slots[Integer.bitCount(other.bitmap & (bit - 1))];
+            if (slot == counterpart) {
+                continue;
+            }
+            if (slot instanceof HashTrie<?> child) {
+                ((HashTrie<E>) child)
+                        .visitUnshared(
+                                counterpart instanceof HashTrie<?> trie ? trie : EMPTY, action);
+            } else {
+                action.accept((E) slot);
+            }
+        }
+    }
+
     /// Returns `count` elements from the hash `cursor` on, and any others with the last one's hash.
     public Page<E> scan(long cursor, long count) {
         List<E> found = new ArrayList<>();

@@ -91,7 +91,7 @@ record KeyspaceAdminCall(
         switch (message.split(" ", 2)[0]) {
             case "ERR" ->
                     request.respondError(400, "invalid", message.substring("ERR ".length()), "");
-            case "WRONGTYPE", "BUSYGROUP", "NOGROUP" ->
+            case "WRONGTYPE", "CROSSSLOT", "BUSYGROUP", "NOGROUP" ->
                     request.respondError(409, "conflict", message, "");
             case "OOM", "EXECABORT" ->
                     request.respondError(

@@ -36,21 +36,15 @@ final class RedisImportCall {
                             }
                             body.rejectUnknownFields();
                             commands.add(KeyspaceAdminCall.command("TIME"));
-                            call.execute(
-                                    commands,
-                                    replies ->
-                                            call.request()
-                                                    .respond(
-                                                            200,
-                                                            toJson(
-                                                                    replies,
-                                                                    call.keyspace()
-                                                                            .evictedKeys(
-                                                                                    call
-                                                                                            .namespace(),
-                                                                                    call
-                                                                                            .database()))));
+                            call.execute(commands, replies -> respond(call, replies));
                         });
+    }
+
+    private static void respond(KeyspaceAdminCall call, List<Reply> replies) {
+        call.request()
+                .whenDone(
+                        call.keyspace().evictedKeys(call.namespace(), call.database()),
+                        evicted -> call.request().respond(200, toJson(replies, evicted)));
     }
 
     private static byte[][] parse(JsonRequestBody command) throws BadRequestException {

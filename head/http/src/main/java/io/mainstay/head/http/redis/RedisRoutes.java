@@ -50,6 +50,18 @@ public final class RedisRoutes {
                         EmptyJson.class,
                         RedisSettingCalls::setMemoryLimit),
                 route(
+                        HttpMethod.GET,
+                        "/shards",
+                        Action.MONITOR,
+                        RedisShardsJson.class,
+                        RedisShardCalls::show),
+                route(
+                        HttpMethod.PUT,
+                        "/shards",
+                        Action.OPERATE,
+                        EmptyJson.class,
+                        RedisShardCalls::setCount),
+                route(
                         HttpMethod.PUT,
                         DATABASE,
                         Action.OPERATE,

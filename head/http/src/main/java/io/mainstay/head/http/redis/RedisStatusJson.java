@@ -2,6 +2,6 @@ package io.mainstay.head.http.redis;
 
 import java.util.List;
 
-/// The memory of the whole keyspace, and the databases of one namespace.
+/// The memory of all keys on the fullest node, and the databases of one namespace.
 record RedisStatusJson(
         long usedBytes, long maxBytes, boolean automaticLimit, List<RedisDatabaseJson> databases) {}

@@ -1,0 +1,32 @@
+package io.mainstay.it.redis;
+
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.cluster.TestCluster;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/// Compares a node that has no replica of the keys with Valkey.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class RedisRelayDifferentialTest extends RedisDifferentialTest {
+    @AutoClose private static TestCluster<EmbeddedNode> cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path home) throws Exception {
+        cluster = RedisShards.withGateway(home);
+    }
+
+    @Override
+    int port() {
+        return cluster.node(4).redisPort();
+    }
+
+    @Override
+    int episodes() {
+        return Integer.getInteger("episodes", 12);
+    }
+}
