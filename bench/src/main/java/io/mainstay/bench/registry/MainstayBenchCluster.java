@@ -80,7 +80,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
     }
 
     /// Calls the admin API of the first node.
-    private String callAdminApi(String method, String path, String body)
+    public String callAdminApi(String method, String path, String body)
             throws IOException, InterruptedException {
         return callAdminApi(0, method, path, body);
     }

@@ -43,6 +43,12 @@ public final class ScaleBench implements Callable<Integer> {
                     "Duration of the warm-up, and of the load; the idle time is half of it (default: ${DEFAULT-VALUE})")
     private int seconds = 30;
 
+    @Option(
+            names = "--keys",
+            description =
+                    "Measure the heap for this many Redis keys in a split namespace, instead of messages")
+    private int keys;
+
     /// The maxima over the nodes. CPU is in seconds per second.
     private record Result(double storedBytes, double netCpu, double idleCpu) {}
 
@@ -54,6 +60,10 @@ public final class ScaleBench implements Callable<Integer> {
             return 2;
         }
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
+        if (keys > 0) {
+            new KeyScaleScenario(java, serverClasspath, keys).run(sizes, workDirectory);
+            return 0;
+        }
         System.out.printf(
                 "%d messages of %d bytes per second over %d queues and %<d partitions; logs: %s%n",
                 rate, ScaleLoad.MESSAGE_BYTES, ScaleLoad.SHARDS, workDirectory);
