@@ -329,8 +329,7 @@ public final class StateMachineSet {
                                             sink.write(bytes);
                                         });
                     }
-                    ByteBuffer bytes = serialize(machine::snapshot);
-                    return sink -> sink.write(bytes.duplicate());
+                    return copyOf(machine);
                 });
         return sink -> {
             for (int i = 0; i < enabled.size(); i++) {
@@ -339,6 +338,18 @@ public final class StateMachineSet {
                         machine, versions.get(i), Objects.requireNonNull(all.get(machine)), sink);
             }
         };
+    }
+
+    /// A failure is thrown when the copy is written, so that it fails only the snapshot.
+    private static FrozenState copyOf(StateMachine<?, ?> machine) {
+        try {
+            ByteBuffer bytes = serialize(machine::snapshot);
+            return sink -> sink.write(bytes.duplicate());
+        } catch (RuntimeException e) {
+            return _ -> {
+                throw e;
+            };
+        }
     }
 
     private static ByteBuffer serialize(FrozenState state) {
