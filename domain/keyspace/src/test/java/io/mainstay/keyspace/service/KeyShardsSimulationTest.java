@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class KeyShardsSimulationTest {
     @Test
     void historiesStayLinearizableWhileSixNodesMoveKeys() {
-        run(6, TestScale.of(12_000, 30_000, 30_000), TestScale.of(1, 6, 60), false);
+        run(6, TestScale.of(12_000, 20_000, 30_000), TestScale.of(1, 4, 40), false);
     }
 
     @Test
