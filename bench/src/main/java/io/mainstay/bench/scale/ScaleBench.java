@@ -2,6 +2,7 @@ package io.mainstay.bench.scale;
 
 import io.mainstay.bench.registry.MainstayBenchCluster;
 import io.mainstay.bench.registry.ProcessUsage;
+import io.mainstay.bench.registry.RegistryScaleScenario;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -49,6 +50,12 @@ public final class ScaleBench implements Callable<Integer> {
                     "Measure the heap for this many Redis keys in a split namespace, instead of messages")
     private int keys;
 
+    @Option(
+            names = "--instances",
+            description =
+                    "Measure the heap, heartbeats and pushes for this many service instances, instead of messages")
+    private int instances;
+
     /// The maxima over the nodes. CPU is in seconds per second.
     private record Result(double storedBytes, double netCpu, double idleCpu) {}
 
@@ -60,6 +67,11 @@ public final class ScaleBench implements Callable<Integer> {
             return 2;
         }
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
+        if (instances > 0) {
+            new RegistryScaleScenario(java, serverClasspath, instances, seconds)
+                    .run(sizes, workDirectory);
+            return 0;
+        }
         if (keys > 0) {
             new KeyScaleScenario(java, serverClasspath, keys).run(sizes, workDirectory);
             return 0;

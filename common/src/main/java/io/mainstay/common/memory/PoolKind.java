@@ -96,6 +96,11 @@ public enum PoolKind {
             "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
     REDIS_SUBSCRIPTIONS("redis-subscriptions", Branch.BUFFERS, 16, "Channels and patterns"),
     REDIS_MESSAGES("redis-messages", Branch.BUFFERS, 8, "Messages on their way to subscribers"),
+    REGISTRY_WATCHES(
+            "registry-watches",
+            Branch.BUFFERS,
+            12,
+            "The names of the services and instances that a node follows in the registry's shards"),
     REGISTRY_SUBSCRIPTIONS(
             "registry-subscriptions",
             Branch.BUFFERS,

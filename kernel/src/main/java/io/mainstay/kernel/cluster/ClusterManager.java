@@ -430,6 +430,12 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
+    /// Whether `meta` has this node's roles, as far as the format level allows. A join does not carry them.
+    public boolean areRolesPublished(int self) {
+        return !(machine.members().byNode().get(self) instanceof ClusterMember known)
+                || known.roles().equals(withHeapAndRoles(known).roles());
+    }
+
     /// Earlier releases would take them for listeners.
     private ClusterMember withHeapAndRoles(ClusterMember member) {
         return formatLevel.getAsInt() >= FormatLevel.V0_4

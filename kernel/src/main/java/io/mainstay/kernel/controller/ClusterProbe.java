@@ -13,6 +13,11 @@ public interface ClusterProbe {
 
     ClusterMembers members();
 
+    /// Whether [#members] has the configured roles of this node.
+    default boolean areRolesPublished(int self) {
+        return true;
+    }
+
     /// Whether another node is reachable and runs.
     boolean isUp(int node);
 

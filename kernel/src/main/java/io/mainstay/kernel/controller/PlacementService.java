@@ -107,7 +107,10 @@ public final class PlacementService
 
     private void storeSettings() {
         DataGroups intent = context.intent();
-        if (!Objects.equals(intent.acceptsReplicas().get(context.self), config.acceptsReplicas())) {
+        // A registered node gets replicas, and until then it counts as having every role.
+        if (context.probe.areRolesPublished(context.self)
+                && !Objects.equals(
+                        intent.acceptsReplicas().get(context.self), config.acceptsReplicas())) {
             context.start(
                     "register",
                     () ->

@@ -31,6 +31,7 @@ final class ReplicaReconciler {
     private final PlacementContext context;
     private final RaftGroups groups;
     private final int self;
+    private final ShardHeapGuard heapGuard;
 
     /// A replica that is being deleted must not be reported, even if it is wanted again.
     private Set<Integer> deleting = Set.of();
@@ -44,12 +45,14 @@ final class ReplicaReconciler {
         this.context = context;
         this.groups = context.groups;
         this.self = context.self;
+        this.heapGuard = new ShardHeapGuard(self, groups.meta().memory());
     }
 
     void reconcile() {
         DataGroups intent = context.intent();
         if (!obsolete(intent).isEmpty()
-                || !missing(intent, group -> mustBootstrap(group) || mayCopy(group)).isEmpty()) {
+                || !missing(intent, this::mustBootstrap).isEmpty()
+                || !toCopy(intent).isEmpty()) {
             context.start(
                     "change replicas", () -> context.currentIntent().thenCompose(this::change));
         }
@@ -86,9 +89,7 @@ final class ReplicaReconciler {
         } else if (!toBootstrap.isEmpty()) {
             change = groups.bootstrapGroups(toBootstrap, intent.initialCount());
         } else {
-            change =
-                    groups.addReplicas(
-                            missing(intent, ReplicaReconciler::mayCopy), intent.initialCount());
+            change = groups.addReplicas(toCopy(intent), intent.initialCount());
         }
         return context.confine(change).whenComplete((_, failure) -> onChanged(failure));
     }
@@ -100,6 +101,11 @@ final class ReplicaReconciler {
             LOG.warn("Cannot change the data replicas of this node; retrying: {}", message);
         }
         loggedFailure = message;
+    }
+
+    private Set<Integer> toCopy(DataGroups intent) {
+        return heapGuard.admit(
+                missing(intent, ReplicaReconciler::mayCopy), intent, id -> groups.find(id) != null);
     }
 
     private Set<Integer> missing(DataGroups intent, Predicate<DataGroup> condition) {

@@ -67,6 +67,8 @@ public enum MachineId {
     TABLES(40, FormatLevel.V0_4),
     /// The raft groups of each namespace's Redis keys; in the keyspace group.
     KEY_DIRECTORY(50, FormatLevel.V0_4),
+    /// The shard of each registry slot; in `meta`.
+    REGISTRY_SHARDS(41, FormatLevel.V0_4),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

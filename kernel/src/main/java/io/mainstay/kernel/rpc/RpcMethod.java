@@ -128,6 +128,9 @@ public record RpcMethod<Q, A>(
         public static final int TRAFFIC_CONNECTIONS = 242;
         public static final int TRAFFIC_FLOWS = 243;
         public static final int REGISTRY_CLIENT_WEIGHT = 244;
+        public static final int REGISTRY_PULL = 245;
+        public static final int REGISTRY_CHANGED = 246;
+        public static final int REGISTRY_FULL = 247;
 
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;

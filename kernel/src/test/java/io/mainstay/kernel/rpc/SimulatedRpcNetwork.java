@@ -17,10 +17,22 @@ import java.util.concurrent.TimeoutException;
 public final class SimulatedRpcNetwork {
 
     private static final long MS = 1_000_000;
-    private static final double LOSS = 0.03;
+
+    private final double loss;
+    private final long maxTimeoutNanos;
 
     /// The link of each node's current incarnation.
     private final TreeMap<Integer, Link> links = new TreeMap<>();
+
+    public SimulatedRpcNetwork() {
+        this(0.03, Duration.ofDays(1));
+    }
+
+    /// @param maxTimeout stands for the closing of a link, which fails its calls early
+    public SimulatedRpcNetwork(double loss, Duration maxTimeout) {
+        this.loss = loss;
+        this.maxTimeoutNanos = maxTimeout.toNanos();
+    }
 
     /// Returns the transport for one incarnation of a node.
     public RpcTransport link(SimHost host) {
@@ -54,10 +66,10 @@ public final class SimulatedRpcNetwork {
         public CompletionStage<ByteBuffer> call(int to, ByteBuffer request, Duration timeout) {
             CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
             host.schedule(
-                    timeout.toNanos(),
+                    Math.min(maxTimeoutNanos, timeout.toNanos()),
                     () -> response.completeExceptionally(new TimeoutException()));
             Link target = links.get(to);
-            if (target == null || target.handler == null || host.random().nextDouble() < LOSS) {
+            if (target == null || target.handler == null || host.random().nextDouble() < loss) {
                 return response;
             }
             Handler asked = target.handler;

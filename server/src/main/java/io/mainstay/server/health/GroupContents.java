@@ -4,6 +4,7 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.registry.service.RegistryService;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
 import java.util.Collection;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Names the queues, topics and Redis namespaces that are stored in raft groups.
+/// Names the queues, topics, Redis namespaces and registry slots that are stored in raft groups.
 @FunctionalInterface
 public interface GroupContents {
     int MAX_LISTED = 5;
@@ -40,7 +41,13 @@ public interface GroupContents {
                     services.find(KeyspaceService.class).stream()
                             .flatMap(keyspace -> keyspace.namespacesIn(groups).stream())
                             .map(namespace -> "Redis keys of " + namespace);
-            return Stream.concat(Stream.concat(queues, topics), keys).toList();
+            Stream<String> registry =
+                    services
+                            .find(RegistryService.class)
+                            .filter(each -> each.slotsIn(groups) > 0)
+                            .stream()
+                            .map(_ -> "a part of the service registry");
+            return Stream.of(queues, topics, keys, registry).flatMap(names -> names).toList();
         };
     }
 

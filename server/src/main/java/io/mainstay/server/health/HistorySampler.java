@@ -124,7 +124,7 @@ public final class HistorySampler implements AutoCloseable {
         long now = platform.clock().wallMs() / NodeHistory.STEP_MS;
         if (now != step) {
             step = now;
-            registryEvents.tick();
+            registryEvents.tick(platform.clock().wallMs());
             lostServices.tick(platform.clock().wallMs());
             sample();
         }
@@ -242,7 +242,7 @@ public final class HistorySampler implements AutoCloseable {
         int instances = 0;
         int up = 0;
         for (String namespace : registry.namespaces()) {
-            var view = registry.view(namespace);
+            var view = registry.directory(namespace);
             services += view.services().size();
             for (int count : view.statusCounts().values()) {
                 instances += count;

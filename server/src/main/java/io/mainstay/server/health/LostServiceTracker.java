@@ -1,6 +1,6 @@
 package io.mainstay.server.health;
 
-import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.LinkedHashMap;
@@ -28,12 +28,11 @@ final class LostServiceTracker {
         this.registry = registry;
     }
 
-    void onInstanceRemoved(Change change) {
+    void onInstanceRemoved(String namespace, String name, long atMs) {
         if (lostAtMs.size() < MAX_SERVICES) {
-            var key = change.instance().key();
-            Service service = new Service(key.namespace(), key.service());
+            Service service = new Service(namespace, name);
             lostAtMs.remove(service);
-            lostAtMs.put(service, change.atMs());
+            lostAtMs.put(service, atMs);
         }
     }
 
@@ -43,9 +42,10 @@ final class LostServiceTracker {
                 .removeIf(
                         each ->
                                 nowMs - each.getValue() > RETENTION_MS
-                                        || registry.view(each.getKey().namespace())
-                                                        .service(each.getKey().name())
-                                                != null);
+                                        || registry.mayExist(
+                                                new ServiceName(
+                                                        each.getKey().namespace(),
+                                                        each.getKey().name())));
         notes = lostAtMs.isEmpty() ? List.of() : List.of(describe());
     }
 

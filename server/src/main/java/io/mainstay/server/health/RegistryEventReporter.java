@@ -1,10 +1,13 @@
 package io.mainstay.server.health;
 
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceRegistry;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Iterator;
@@ -12,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Reports history events for instances that were added, were removed or are no longer UP. When
 /// changes are rare, each tick reports them. Otherwise a token bucket allows one summary per
@@ -32,10 +36,15 @@ final class RegistryEventReporter {
     private final LostServiceTracker lostServices;
     private final Map<String, Long> lastSequences = new HashMap<>();
     private final Map<Service, Counts> unreported = new LinkedHashMap<>();
+    private @Nullable Map<Service, Size> sizes;
     private int overflowChanges;
     private int tokens = BURST * TICKS_PER_EVENT;
 
     private record Service(String namespace, String name) {}
+
+    private record Size(int all, int up) {
+        static final Size NONE = new Size(0, 0);
+    }
 
     private static final class Counts {
         private int added;
@@ -55,7 +64,22 @@ final class RegistryEventReporter {
     }
 
     /// Must be called at a fixed interval.
-    void tick() {
+    void tick(long nowMs) {
+        if (registry.isSharded()) {
+            compareDirectory(nowMs);
+        } else {
+            countRecentChanges();
+        }
+        tokens = Math.min(tokens + 1, BURST * TICKS_PER_EVENT);
+        if (!unreported.isEmpty() && tokens >= TICKS_PER_EVENT) {
+            tokens -= TICKS_PER_EVENT;
+            sink.accept(describeChanges());
+            unreported.clear();
+            overflowChanges = 0;
+        }
+    }
+
+    private void countRecentChanges() {
         TreeSet<String> namespaces = new TreeSet<>(registry.namespaces());
         namespaces.addAll(lastSequences.keySet());
         for (String namespace : namespaces) {
@@ -72,13 +96,56 @@ final class RegistryEventReporter {
                 lastSequences.put(namespace, view.sequence());
             }
         }
-        tokens = Math.min(tokens + 1, BURST * TICKS_PER_EVENT);
-        if (!unreported.isEmpty() && tokens >= TICKS_PER_EVENT) {
-            tokens -= TICKS_PER_EVENT;
-            sink.accept(describeChanges());
-            unreported.clear();
-            overflowChanges = 0;
+    }
+
+    /// A node sees only the net change of the services that it does not hold.
+    private void compareDirectory(long nowMs) {
+        if (!registry.isKnown(ReadScope.DIRECTORY)) {
+            return;
         }
+        Map<Service, Size> now = new LinkedHashMap<>();
+        for (String namespace : registry.namespaces()) {
+            registry.directory(namespace)
+                    .services()
+                    .forEach(
+                            (name, view) ->
+                                    now.put(
+                                            new Service(namespace, name),
+                                            new Size(view.count(), view.upCount())));
+        }
+        Map<Service, Size> before = sizes == null ? now : sizes;
+        sizes = now;
+        Stream.concat(before.keySet().stream(), now.keySet().stream())
+                .distinct()
+                .forEach(
+                        service ->
+                                count(
+                                        service,
+                                        before.getOrDefault(service, Size.NONE),
+                                        now.getOrDefault(service, Size.NONE),
+                                        nowMs));
+    }
+
+    private void count(Service service, Size before, Size now, long nowMs) {
+        int removed = Math.max(0, before.all - now.all);
+        int down = Math.max(0, before.up - now.up - removed);
+        if (removed > 0) {
+            lostServices.onInstanceRemoved(service.namespace(), service.name(), nowMs);
+        }
+        if (now.all != before.all || down > 0) {
+            Counts counts = countsOf(service);
+            counts.added += Math.max(0, now.all - before.all);
+            counts.removed += removed;
+            counts.down += down;
+        }
+    }
+
+    private Counts countsOf(Service service) {
+        if (unreported.size() == MAX_SERVICES && !unreported.containsKey(service)) {
+            overflowChanges++;
+            return new Counts();
+        }
+        return unreported.computeIfAbsent(service, _ -> new Counts());
     }
 
     private void count(Change change) {
@@ -91,13 +158,9 @@ final class RegistryEventReporter {
             return;
         }
         if (change.kind() == RegistryView.Kind.DELETED) {
-            lostServices.onInstanceRemoved(change);
+            lostServices.onInstanceRemoved(service.namespace(), service.name(), change.atMs());
         }
-        if (unreported.size() == MAX_SERVICES && !unreported.containsKey(service)) {
-            overflowChanges++;
-            return;
-        }
-        Counts counts = unreported.computeIfAbsent(service, ignored -> new Counts());
+        Counts counts = countsOf(service);
         switch (change.kind()) {
             case ADDED -> counts.added++;
             case DELETED -> counts.removed++;
@@ -126,14 +189,9 @@ final class RegistryEventReporter {
     }
 
     private String describeService(Service service, Counts counts) {
-        ServiceInstancesView view = registry.view(service.namespace()).service(service.name());
-        int remaining = view == null ? 0 : view.instances().size();
-        long up =
-                view == null
-                        ? 0
-                        : view.instances().stream()
-                                .filter(instance -> instance.status() == ServiceInstanceStatus.UP)
-                                .count();
+        ServiceInstancesView view = registry.directory(service.namespace()).service(service.name());
+        int remaining = view == null ? 0 : view.count();
+        int up = view == null ? 0 : view.upCount();
         StringBuilder text = new StringBuilder(displayName(service.namespace(), service.name()));
         text.append(":");
         append(text, counts.removed, "removed");

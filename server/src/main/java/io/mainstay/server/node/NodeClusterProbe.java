@@ -26,6 +26,11 @@ record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long w
     }
 
     @Override
+    public boolean areRolesPublished(int self) {
+        return cluster.areRolesPublished(self);
+    }
+
+    @Override
     public boolean isUp(int node) {
         return directory.node(node) != null;
     }

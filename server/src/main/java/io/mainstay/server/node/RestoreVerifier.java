@@ -2,12 +2,14 @@ package io.mainstay.server.node;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.service.MessagingTotals;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.config.NodeConfig;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -84,7 +87,12 @@ public final class RestoreVerifier {
             removeOldMembers(core);
             NodeServices services = core.services();
             ServiceRegistry registry = services.get(ServiceRegistry.class);
-            List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
+            CompletableFuture<Result<Result.Empty>> listed = new CompletableFuture<>();
+            registry.load(ReadScope.DIRECTORY, listed::complete);
+            // A shard that is lost stays unlisted.
+            listed.join();
+            List<RegistryView> views =
+                    registry.namespaces().stream().map(registry::directory).toList();
             MessagingTotals.Totals messaging = services.get(MessagingTotals.class).compute();
             GlobalTransactionCoordinator transactions =
                     services.get(GlobalTransactionCoordinator.class);

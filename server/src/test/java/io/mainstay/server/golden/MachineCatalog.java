@@ -48,7 +48,9 @@ import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.command.ShardMapCommand;
 import io.mainstay.registry.state.RegistryMachine;
+import io.mainstay.registry.state.ShardMapMachine;
 import io.mainstay.rocketmq.pop.state.CursorKey;
 import io.mainstay.rocketmq.pop.state.PopCommand;
 import io.mainstay.rocketmq.pop.state.PopMachine;
@@ -88,6 +90,7 @@ import io.mainstay.transactions.topic.state.MessageTopicMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import java.util.List;
+import java.util.Set;
 
 /// Every state machine, with the encoder and the format level that its service proposes with.
 final class MachineCatalog {
@@ -135,6 +138,14 @@ final class MachineCatalog {
                                                     "orders", "root", "secret-key"))),
                     GoldenMachine.of(() -> new RegistryMachine(_ -> {}), RegistryCommand.class)
                             .withExamples(RegistryExamples.COMMANDS),
+                    GoldenMachine.of(() -> new ShardMapMachine(() -> {}), ShardMapCommand.class)
+                            .withExamples(
+                                    List.of(
+                                            new ShardMapCommand.Begin(
+                                                    0,
+                                                    new ShardMapCommand.SlotMove(
+                                                            1, 10_001, 41_009, Set.of(3, 7)),
+                                                    true))),
                     GoldenMachine.of(
                             () -> new TopologyMachine(() -> new SlotMap(2)), TopologyCommand.class),
                     GoldenMachine.of(

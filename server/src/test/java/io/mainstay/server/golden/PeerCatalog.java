@@ -47,6 +47,7 @@ final class PeerCatalog {
         all.addAll(LargeCommandFormats.ALL);
         all.addAll(SessionFormats.ALL);
         all.add(MqttExamples.REPLY);
+        all.add(RegistryExamples.REPLY);
         all.addAll(CoordinationFormats.ALL);
         all.addAll(GatewayFormats.ALL);
         all.addAll(KeyspaceInternals.PEER_FORMATS);

@@ -7,9 +7,11 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.shard.WriteReply;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Registry commands that lead to a persistent instance with overrides, and to service settings.
@@ -52,7 +54,15 @@ final class RegistryExamples {
                     new RegistryCommand.RetainOverrides(
                             new InstanceKey("default", "DB", "db-2"),
                             InstanceOverrides.NONE.withStatus(ServiceInstanceStatus.OUT_OF_SERVICE),
-                            Integer.MAX_VALUE));
+                            Integer.MAX_VALUE),
+                    new RegistryCommand.FreezeSlots(1, Set.of(3, 7)));
+
+    static final GoldenFormat<WriteReply> REPLY =
+            GoldenFormat.generic(
+                    "peer/registry-reply",
+                    WriteReply.class,
+                    WriteReply.CODEC::encode,
+                    WriteReply.CODEC::decode);
 
     private RegistryExamples() {}
 }

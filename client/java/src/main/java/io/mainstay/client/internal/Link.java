@@ -272,7 +272,16 @@ public final class Link {
                     handover.start(frame.getRedirect(), state.address(), stream, hello().build());
                 }
             }
-            case RESULT -> registrations.onResult(frame.getResult());
+            case RESULT -> {
+                CompletableFuture<List<String>> failed =
+                        listRequests.remove(frame.getResult().getRequestId());
+                if (failed == null) {
+                    registrations.onResult(frame.getResult());
+                } else {
+                    failed.completeExceptionally(
+                            new RefusedException(frame.getResult().getMessage()));
+                }
+            }
             case UPDATE -> {
                 if (!subscriptions.onUpdate(frame.getUpdate())) {
                     abandon("The node's update does not match the client's revision.");

@@ -1,5 +1,8 @@
 package io.mainstay.registry.api;
 
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.registry.command.CompactStringMap;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.SortedMap;
@@ -44,9 +47,9 @@ public record RegisteredInstance(
         String secureVip,
         String zone,
         int weight,
-        SortedMap<String, String> labels,
-        SortedMap<String, String> metadata,
-        SortedMap<String, String> attributes,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> labels,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> metadata,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> attributes,
         ServiceInstanceStatus declared,
         @Nullable ServiceInstanceStatus override,
         LeaseTerms lease,

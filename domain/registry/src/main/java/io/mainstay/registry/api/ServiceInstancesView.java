@@ -13,4 +13,22 @@ public record ServiceInstancesView(
         String service,
         long revision,
         List<RegisteredInstance> instances,
-        Map<ServiceInstanceStatus, Integer> statusCounts) {}
+        Map<ServiceInstanceStatus, Integer> statusCounts) {
+    public static ServiceInstancesView empty(ServiceName name, long revision) {
+        return new ServiceInstancesView(
+                name.namespace(), name.service(), revision, List.of(), Map.of());
+    }
+
+    public ServiceName name() {
+        return new ServiceName(namespace, service);
+    }
+
+    /// Returns the number of instances, also in a [directory][ServiceRegistry#directory].
+    public int count() {
+        return statusCounts.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    public int upCount() {
+        return statusCounts.getOrDefault(ServiceInstanceStatus.UP, 0);
+    }
+}

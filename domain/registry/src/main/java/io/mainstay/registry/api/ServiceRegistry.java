@@ -72,6 +72,38 @@ public interface ServiceRegistry {
         return renew(key, ownerStampMs, ClientOrigin.UNKNOWN);
     }
 
+    /// Whether the registry is spread over shards. This node's views then have only what [#isKnown].
+    default boolean isSharded() {
+        return false;
+    }
+
+    /// Whether [#view] and [#instance] have all of a scope. Otherwise what they lack may still exist.
+    /// The call starts loading the scope, and keeps it cached for a while.
+    default boolean isKnown(ReadScope scope) {
+        return true;
+    }
+
+    /// Calls `done` on any thread once the scope [is known][#isKnown], or with the reason why it is not.
+    default void load(ReadScope scope, Consumer<Result<Result.Empty>> done) {
+        done.accept(Result.DONE);
+    }
+
+    /// Returns all services of a namespace with their counts, possibly without instances and changes.
+    /// Needs [ReadScope#DIRECTORY], and may lag by a second.
+    default RegistryView directory(String namespace) {
+        return view(namespace);
+    }
+
+    /// Like [#directory], in any order, with details that take a scan of the instances.
+    default List<ServiceSummary> summaries(String namespace) {
+        return view(namespace).services().values().stream().map(ServiceSummary::of).toList();
+    }
+
+    /// Returns false if the directory is known to lack the service. Loads nothing.
+    default boolean mayExist(ServiceName name) {
+        return view(name.namespace()).service(name.service()) != null;
+    }
+
     /// Returns the current view, which is never older than the last change that this node
     /// acknowledged. The view is empty for a namespace without services.
     RegistryView view(String namespace);

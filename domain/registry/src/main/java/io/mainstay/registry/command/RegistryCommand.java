@@ -17,9 +17,12 @@ import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /// A registry change, as stored in the log of the service's raft group. Renewals are not commands,
@@ -145,6 +148,49 @@ public sealed interface RegistryCommand {
     /// group with the lowest id.
     @Tag(7)
     record EnableProtection(boolean enabled) implements RegistryCommand {}
+
+    /// Rejects writes to slots that are about to be copied. Replies with their revision.
+    @Tag(18)
+    @Since(FormatLevel.V0_4)
+    record FreezeSlots(long move, Set<Integer> slots) implements RegistryCommand {}
+
+    /// Adds a page of frozen slots. An empty page is the last, and makes them readable.
+    @Tag(19)
+    @Since(FormatLevel.V0_4)
+    record ImportSlots(long move, Set<Integer> slots, long revision, List<MovedItem> items)
+            implements RegistryCommand {}
+
+    /// Ends a move at this group: its slots become writable, or are deleted.
+    @Tag(20)
+    @Since(FormatLevel.V0_4)
+    record SettleSlots(long move, boolean keepsSlots) implements RegistryCommand {}
+
+    /// Returns the service that a command changes; null for a command about the whole raft group.
+    static @Nullable ServiceName serviceOf(RegistryCommand command) {
+        return switch (command) {
+            case Register each -> ServiceName.of(each.registration.key());
+            case RegisterIf each -> ServiceName.of(each.registration.key());
+            case Cancel each -> ServiceName.of(each.key);
+            case Evict each -> ServiceName.of(each.key);
+            case Override each -> ServiceName.of(each.key);
+            case ClearOverride each -> ServiceName.of(each.key);
+            case OverrideWeight each -> ServiceName.of(each.key);
+            case PutMetadata each -> ServiceName.of(each.key);
+            case Amend each -> ServiceName.of(each.key);
+            case RemoveRetaining each -> ServiceName.of(each.key);
+            case OverrideStatus each -> ServiceName.of(each.key);
+            case RestoreStatus each -> ServiceName.of(each.key);
+            case SetOverrides each -> ServiceName.of(each.key);
+            case RetainOverrides each -> ServiceName.of(each.key);
+            case PutSettings each -> new ServiceName(each.namespace, each.service);
+            case ExpireOverrides _,
+                    EnableProtection _,
+                    FreezeSlots _,
+                    ImportSlots _,
+                    SettleSlots _ ->
+                    null;
+        };
+    }
 
     /// Returns a codec that interns the strings that it decodes.
     static Codec<RegistryCommand> interning(StringPool pool) {

@@ -5,7 +5,7 @@ package io.mainstay.registry.command;
 /// sharing they take more than half of its memory.
 ///
 /// The table has a fixed size, and a new string overwrites its slot. A flood of unique strings
-/// therefore only reduces sharing. Not thread-safe.
+/// therefore only reduces sharing. So does a race between threads.
 public final class StringPool {
     private static final int SIZE = 4_096;
 

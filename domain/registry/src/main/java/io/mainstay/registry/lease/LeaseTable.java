@@ -44,18 +44,27 @@ public final class LeaseTable implements AppliedChanges.Sink {
     @Override
     public void applied(AppliedChanges applied) {
         for (AppliedChanges.Entry change : lastOfEach(applied.changes())) {
-            InstanceKey key = change.instance().key();
             if (change.kind() == Kind.DELETED) {
-                persistent.remove(key);
-                remove(key);
-            } else if (change.instance().lease().isPersistent()) {
-                persistent.add(key);
-                remove(key);
+                release(change.instance().key());
             } else {
-                persistent.remove(key);
-                put(change.instance());
+                add(change.instance());
             }
         }
+    }
+
+    public void add(RegisteredInstance instance) {
+        if (instance.lease().isPersistent()) {
+            persistent.add(instance.key());
+            remove(instance.key());
+        } else {
+            persistent.remove(instance.key());
+            put(instance);
+        }
+    }
+
+    public void release(InstanceKey key) {
+        persistent.remove(key);
+        remove(key);
     }
 
     /// Keeps only the last change per instance. A rebuilt raft group reports instances that its

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,7 +61,7 @@ public final class PushEngine implements AppliedChanges.Sink {
     private final Deque<PushSubscription> due = new ArrayDeque<>();
 
     /// @param currentView returns the current view of a service; for a service without instances,
-    ///     an empty view whose revision is not older than its removal
+    ///     an empty view whose revision is not older than its removal. Subscribers wait while it is negative
     /// @param bytesPerSecond limit for all pushes together; 0 for none
     /// @param wake makes the push thread call [#runOnce]; called from any thread
     public PushEngine(
@@ -103,6 +105,7 @@ public final class PushEngine implements AppliedChanges.Sink {
             String clientName,
             PushSubscriber subscriber) {
         ServiceName name = new ServiceName(namespace, service);
+        ServiceInstancesView initial = currentView.apply(name);
         AtomicReference<@Nullable PushSubscription> created = new AtomicReference<>();
         channels.compute(
                 name,
@@ -111,11 +114,7 @@ public final class PushEngine implements AppliedChanges.Sink {
                             existing != null
                                     ? existing
                                     : new ServiceChannel(
-                                            absent,
-                                            currentView.apply(absent),
-                                            clock,
-                                            this::enqueue,
-                                            memory);
+                                            absent, initial, clock, this::enqueue, memory);
                     SelectionFeed feed = channel.feed(selector);
                     if (feed != null) {
                         PushSubscription subscription =
@@ -174,13 +173,25 @@ public final class PushEngine implements AppliedChanges.Sink {
 
     @Override
     public void applied(AppliedChanges applied) {
-        for (ServiceInstancesView view : applied.services()) {
-            ServiceChannel channel =
-                    channels.get(new ServiceName(view.namespace(), view.service()));
-            if (channel != null) {
-                channel.offer(view);
-            }
+        applied.services().forEach(this::offer);
+    }
+
+    public void offer(ServiceInstancesView view) {
+        ServiceChannel channel = channels.get(view.name());
+        if (channel != null) {
+            channel.offer(view);
         }
+    }
+
+    /// Returns a live view of the services that have subscribers.
+    public Set<ServiceName> subscribedServices() {
+        return Collections.unmodifiableSet(channels.keySet());
+    }
+
+    /// Whether the subscribers of a service wait for its first view.
+    public boolean awaitsView(ServiceName name) {
+        ServiceChannel channel = channels.get(name);
+        return channel != null && channel.latest().revision() < 0;
     }
 
     private void enqueue(ServiceChannel channel) {

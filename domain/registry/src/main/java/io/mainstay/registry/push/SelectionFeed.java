@@ -133,7 +133,7 @@ final class SelectionFeed {
         serviceRevision = view.revision();
         List<RegisteredInstance> current = selector.of(view.instances());
         List<Change> changes = diff(selected, current);
-        if (!changes.isEmpty()) {
+        if (!changes.isEmpty() || revision < 0) {
             recordRound(current, changes, channel.changedNanos());
         }
     }

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -65,6 +66,7 @@ final class HeartbeatExchange {
     private final HeartbeatBatcher batcher = new HeartbeatBatcher();
     private Map<Integer, Integer> leaders = Map.of();
     private final TreeMap<Integer, SuspensionReport> suspendedByNode = new TreeMap<>();
+    private final LongAdder received = new LongAdder();
     private long lastTick;
     private long lastSentAt;
     private volatile boolean isSingleNode;
@@ -129,6 +131,11 @@ final class HeartbeatExchange {
 
     int self() {
         return rpc.transport().self();
+    }
+
+    /// Returns the number of heartbeats that other nodes have forwarded. Any thread.
+    long received() {
+        return received.sum();
     }
 
     boolean isSingleNode() {
@@ -197,9 +204,8 @@ final class HeartbeatExchange {
                                                                         node, ack.isPresent()))));
     }
 
-    /// Two nodes exchange batches only if one of them can lead. The number of voters is bounded, so the
-    /// traffic grows linearly with the cluster. Voters that lead nothing are included, because a new
-    /// leader must already know which nodes to wait for.
+    /// Two nodes exchange batches only if one of them can lead. Voters that lead nothing are included,
+    /// because a new leader must already know which nodes to wait for.
     private Set<Integer> recipients(Set<Integer> others) {
         Set<Integer> possibleLeaders = new HashSet<>(voters.get());
         possibleLeaders.addAll(leaders.values());
@@ -240,6 +246,7 @@ final class HeartbeatExchange {
     }
 
     private void onBatch(int node, HeartbeatBatch batch, long arrived) {
+        received.add(batch.heartbeats().size());
         long sentAt = peers.sentAt(node, batch.sentNanos(), arrived);
         for (Heartbeat heartbeat : batch.heartbeats()) {
             LeaseSlot slot = table.find(heartbeat.key());

@@ -7,6 +7,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.shard.RegistryShards;
 import io.mainstay.registry.state.InstanceSize;
 import io.mainstay.registry.state.InstanceTransitions;
 import io.mainstay.registry.view.RegistryViews;
@@ -22,6 +23,7 @@ final class InstanceAdmission {
     private static final int FREE_GROWTH_BYTES = 256;
 
     private final StoreMemory memory;
+    private final RegistryShards shards;
     private final RegistryViews views;
 
     /// A change that reports its outcome to the given callback.
@@ -29,7 +31,8 @@ final class InstanceAdmission {
         void run(Consumer<Result<Long>> done);
     }
 
-    InstanceAdmission(StoreMemory memory, RegistryViews views) {
+    InstanceAdmission(StoreMemory memory, RegistryShards shards, RegistryViews views) {
+        this.shards = shards;
         this.memory = memory;
         this.views = views;
     }
@@ -69,7 +72,10 @@ final class InstanceAdmission {
     }
 
     private void admit(long growth, Consumer<Result<Long>> done, Change change) {
-        String excess = memory.reserve(growth);
+        String excess =
+                growth > 0 && shards.excess() instanceof String elsewhere
+                        ? elsewhere
+                        : memory.reserve(growth);
         if (excess != null) {
             done.accept(
                     new Result.Rejected<>(Result.Kind.LIMIT, "Change rejected: " + excess + "."));

@@ -14,7 +14,10 @@ import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.view.RegistryViews;
 
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Checks registrations against the registry's limits, and proposes them. Thread-safe.
 final class InstanceRegistrar {
@@ -25,6 +28,7 @@ final class InstanceRegistrar {
     private final InstanceAdmission admission;
     private final ProvisionalRegistrar provisional;
     private final RegistryProposer proposer;
+    private final Supplier<List<String>> namespaces;
     private final NewNamespaceLimiter namespaceLimiter;
 
     InstanceRegistrar(
@@ -34,7 +38,9 @@ final class InstanceRegistrar {
             LeaseManager leaseManager,
             InstanceAdmission admission,
             ProvisionalRegistrar provisional,
-            RegistryProposer proposer) {
+            RegistryProposer proposer,
+            Supplier<List<String>> namespaces) {
+        this.namespaces = namespaces;
         this.limits = limits;
         this.table = table;
         this.views = views;
@@ -109,7 +115,8 @@ final class InstanceRegistrar {
             Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
-                && !views.isUsed(key.namespace())) {
+                && !views.isUsed(key.namespace())
+                && !namespaces.get().contains(key.namespace())) {
             registerInNewNamespace(command, registration, done);
             return;
         }
@@ -120,6 +127,13 @@ final class InstanceRegistrar {
                 || !provisional.register(registration, origin, done)) {
             proposer.submit(error, key, command, done);
         }
+    }
+
+    private Set<String> usedNamespaces() {
+        Set<String> used = views.usedNamespaces();
+        used.addAll(namespaces.get());
+        used.remove(InstanceKey.DEFAULT_NAMESPACE);
+        return used;
     }
 
     /// Handles a first registration, which creates its namespace. The name is validated here and
@@ -135,7 +149,7 @@ final class InstanceRegistrar {
                     new Result.Rejected<>(
                             Result.Kind.INVALID,
                             "A namespace must have " + NamespaceName.RULE + "."));
-        } else if (!namespaceLimiter.tryAcquire(namespace, views::usedNamespaces)) {
+        } else if (!namespaceLimiter.tryAcquire(namespace, this::usedNamespaces)) {
             done.accept(
                     new Result.Rejected<>(
                             Result.Kind.LIMIT,

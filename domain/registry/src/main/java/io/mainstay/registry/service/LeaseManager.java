@@ -166,6 +166,10 @@ final class LeaseManager {
         }
     }
 
+    long forwardedHeartbeats() {
+        return exchange instanceof HeartbeatExchange current ? current.received() : 0;
+    }
+
     ProtectionView protection() {
         return protection;
     }

@@ -17,7 +17,6 @@ import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.view.ProvisionalInstanceOverlay;
 import io.mainstay.registry.view.RegistryViews;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,50 +51,39 @@ final class ProvisionalRegistrar {
     private final Function<ServiceName, ServiceInstancesView> visibleView;
     private final IntFunction<RegistryMachine> machines;
     private final BiConsumer<Register, Consumer<Result<Long>>> submit;
-    private final Map<Integer, ProvisionalInstanceOverlay> byGroup = new ConcurrentHashMap<>();
+    private final ProvisionalInstanceOverlay overlay;
+    private final LeaseRouting routing;
     private final Set<InstanceKey> pending = ConcurrentHashMap.newKeySet();
     private long lastCheckAt;
 
-    /// @param visibleView returns a service as this node serves it, even if the service does not
-    ///     exist
     /// @param submit proposes a registration to the raft log
     ProvisionalRegistrar(
             Clock clock,
             RegistryGroups groups,
             IsolationDetector isolation,
             LeaseTable table,
-            RegistryViews views,
-            Function<ServiceName, ServiceInstancesView> visibleView,
+            LocalRegistryState local,
+            LeaseRouting routing,
             IntFunction<RegistryMachine> machines,
             BiConsumer<Register, Consumer<Result<Long>>> submit) {
         this.clock = clock;
         this.groups = groups;
         this.isolation = isolation;
         this.table = table;
-        this.views = views;
-        this.visibleView = visibleView;
+        this.views = local.views();
+        this.visibleView = local::visibleView;
+        this.overlay = local.overlay();
+        this.routing = routing;
         this.machines = machines;
         this.submit = submit;
         this.lastCheckAt = clock.nanoTime();
     }
 
-    /// Returns the sink that overlays provisional instances on the changes of a raft group.
-    ///
-    /// @param downstream receives the combined changes
-    AppliedChanges.Sink overlaySink(AppliedChanges.Sink downstream, int group) {
-        return byGroup.computeIfAbsent(
-                group,
-                id ->
-                        new ProvisionalInstanceOverlay(
-                                downstream,
-                                visibleView,
-                                deletion -> isStillRenewing(id, deletion)));
-    }
-
-    private boolean isStillRenewing(int group, AppliedChanges.Entry deletion) {
+    boolean isStillRenewing(AppliedChanges.Entry deletion) {
         InstanceKey key = deletion.instance().key();
         long now = clock.nanoTime();
-        if (!isolation.isRecovering(group, now) || !isolation.allowsProvisional(key.namespace())) {
+        if (!isolation.isRecovering(routing.unitOf(ServiceName.of(key)), now)
+                || !isolation.allowsProvisional(key.namespace())) {
             return false;
         }
         LeaseSlot slot = table.find(key);
@@ -104,25 +92,8 @@ final class ProvisionalRegistrar {
         }
         long ageMs = slot.ageMs(now);
         return ageMs < deletion.instance().lease().durationMs()
-                && groups.group(group).timeMs() - ageMs > deletion.atMs() + IN_FLIGHT_MARGIN_MS;
-    }
-
-    long heapBytes() {
-        long bytes = 0;
-        for (ProvisionalInstanceOverlay overlay : byGroup.values()) {
-            bytes += overlay.heapBytes();
-        }
-        return bytes;
-    }
-
-    /// Returns the committed view of a service that has provisional instances; otherwise null.
-    @Nullable ServiceInstancesView committedView(ServiceName name) {
-        ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
-        return overlay == null ? null : overlay.committedView(name);
-    }
-
-    private int groupOf(ServiceName name) {
-        return groups.groupOf(name.namespace(), name.service());
+                && groups.homeOf(ServiceName.of(key)).timeMs() - ageMs
+                        > deletion.atMs() + IN_FLIGHT_MARGIN_MS;
     }
 
     /// Handles a registration if the node is isolated, and calls `done`. Returns false if the
@@ -130,14 +101,10 @@ final class ProvisionalRegistrar {
     boolean register(
             InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
-        int group = groupOf(ServiceName.of(key));
-        ProvisionalInstanceOverlay overlay = byGroup.get(group);
-        if (overlay == null
-                || !origin.holder().session().isEmpty()
-                || registration.lease().isPersistent()) {
+        if (!origin.holder().session().isEmpty() || registration.lease().isPersistent()) {
             return false;
         }
-        switch (isolation.decide(group, key, clock.nanoTime())) {
+        switch (isolation.decide(routing.unitOf(ServiceName.of(key)), key, clock.nanoTime())) {
             case PROPOSE -> {
                 return false;
             }
@@ -145,7 +112,8 @@ final class ProvisionalRegistrar {
                     done.accept(
                             unavailable(
                                     "This node is isolated from the cluster; try another node. A retry on this node is accepted provisionally."));
-            case ACCEPT_PROVISIONALLY -> accept(groups.group(group), overlay, registration, done);
+            case ACCEPT_PROVISIONALLY ->
+                    accept(groups.homeOf(ServiceName.of(key)), registration, done);
         }
         return true;
     }
@@ -155,10 +123,7 @@ final class ProvisionalRegistrar {
     }
 
     private void accept(
-            RaftGroup group,
-            ProvisionalInstanceOverlay overlay,
-            InstanceRegistration registration,
-            Consumer<Result<Long>> done) {
+            RaftGroup group, InstanceRegistration registration, Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         group.execute(
                 () -> {
@@ -168,10 +133,7 @@ final class ProvisionalRegistrar {
                             machines.apply(group.id())
                                     .registered(before, registration, overlay.nextOffset(), timeMs),
                             timeMs);
-                    LOG.info(
-                            "Registered {} provisionally: raft group {} has no leader",
-                            key,
-                            group.name());
+                    LOG.info("Registered {} provisionally: its raft group has no leader", key);
                     done.accept(
                             new Result.Applied<>(
                                     visibleView.apply(ServiceName.of(key)).revision()));
@@ -184,34 +146,33 @@ final class ProvisionalRegistrar {
 
     /// Removes a provisional instance. Returns true, and calls `done`, if the instance existed only
     /// on this node.
-    boolean cancel(InstanceKey key, Consumer<Result<Long>> done) {
+    ///
+    /// @param isKnown whether this node would have a committed version
+    boolean cancel(InstanceKey key, boolean isKnown, Consumer<Result<Long>> done) {
         ServiceName name = ServiceName.of(key);
-        ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
-        if (overlay == null || !overlay.contains(key) || pending.contains(key)) {
+        if (!overlay.contains(key) || pending.contains(key)) {
             return false;
         }
         ServiceInstancesView committed = overlay.committedView(name);
-        if (committed == null
+        if (!isKnown
+                || committed == null
                 || committed.instances().stream()
                         .anyMatch(instance -> instance.key().equals(key))) {
-            remove(groupOf(name), key, () -> {});
+            remove(key, () -> {});
             return false;
         }
-        remove(groupOf(name), key, () -> done.accept(new Result.Applied<>(committed.revision())));
+        remove(key, () -> done.accept(new Result.Applied<>(committed.revision())));
         return true;
     }
 
-    private void remove(int id, InstanceKey key, Runnable callback) {
-        RaftGroup group = groups.group(id);
-        ProvisionalInstanceOverlay overlay = byGroup.get(id);
-        if (overlay != null) {
-            group.execute(
-                    () -> {
-                        overlay.remove(key, group.timeMs());
-                        callback.run();
-                    },
-                    callback);
-        }
+    private void remove(InstanceKey key, Runnable callback) {
+        RaftGroup group = groups.homeOf(ServiceName.of(key));
+        group.execute(
+                () -> {
+                    overlay.remove(key, group.timeMs());
+                    callback.run();
+                },
+                callback);
     }
 
     /// Must be called frequently, from one thread.
@@ -221,18 +182,16 @@ final class ProvisionalRegistrar {
             return;
         }
         lastCheckAt = now;
-        Map<Integer, Integer> leaders = groups.reachableLeaders();
+        Map<Integer, Integer> leaders = routing.reachableLeaders();
         isolation.update(leaders, now);
-        byGroup.forEach(
-                (group, overlay) -> {
-                    for (RegisteredInstance instance : overlay.all()) {
-                        if (!isAlive(instance, now)) {
-                            remove(group, instance.key(), () -> {});
-                        } else if (leaders.getOrDefault(group, -1) >= 0) {
-                            propose(group, instance);
-                        }
-                    }
-                });
+        for (RegisteredInstance instance : overlay.all()) {
+            if (!isAlive(instance, now)) {
+                remove(instance.key(), () -> {});
+            } else if (leaders.getOrDefault(routing.unitOf(ServiceName.of(instance.key())), -1)
+                    >= 0) {
+                propose(instance);
+            }
+        }
     }
 
     /// No leader tracks provisional leases, so they expire here, after twice their duration.
@@ -241,7 +200,7 @@ final class ProvisionalRegistrar {
         return slot != null && slot.ageMs(now) < 2L * instance.lease().durationMs();
     }
 
-    private void propose(int group, RegisteredInstance instance) {
+    private void propose(RegisteredInstance instance) {
         InstanceKey key = instance.key();
         if (!pending.add(key)) {
             return;
@@ -263,7 +222,7 @@ final class ProvisionalRegistrar {
                                 "Provisional registration of {} was handed over to the cluster",
                                 key);
                     }
-                    remove(group, key, () -> {});
+                    remove(key, () -> {});
                 });
     }
 }

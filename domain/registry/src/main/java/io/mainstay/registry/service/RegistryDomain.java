@@ -20,6 +20,7 @@ import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.NodePool;
 import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -31,6 +32,7 @@ import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.balance.ClientLoad;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
+import io.mainstay.registry.shard.ShardContext;
 
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +42,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// Plugs the service registry into the node. Its state is stored in the raft groups of kind
-/// `SERVICES`.
+/// `SERVICES`, or `REGISTRY` once it is sharded.
 public final class RegistryDomain implements Domain {
 
     private static final String REBALANCE_KEY = "registry.rebalance-clients";
@@ -100,10 +102,11 @@ public final class RegistryDomain implements Domain {
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
         return switch (group.kind()) {
-            case SERVICES -> List.of(registry.machineFor(group));
+            case META -> List.of(registry.shards().mapMachineFor(group));
+            case SERVICES, REGISTRY -> List.of(registry.machineFor(group));
             // Early releases stored the registry in these groups.
             case DATA -> List.of(new RetiredMachine(MachineId.REGISTRY));
-            case META, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS -> List.of();
+            case SCRATCH, SINGLE, KEYSPACE, KEYS -> List.of();
         };
     }
 
@@ -119,6 +122,20 @@ public final class RegistryDomain implements Domain {
                         .find(PeerRpc.class)
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
         registry.start(rpc);
+        registry.shards()
+                .start(
+                        new ShardContext(
+                                context.platform(),
+                                context.services().get(ServiceRuntime.class),
+                                rpc,
+                                groups.meta(),
+                                registryGroups.slots(),
+                                context.services().get(GroupDirectory.class)::leader,
+                                new ClusterShardPool(
+                                        context,
+                                        context.settings().intValue("registry.shard-above-nodes"))),
+                        Duration.ofMillis(context.settings().number("registry.cache-idle-ms")),
+                        registry::ownExcess);
         context.services()
                 .get(ServiceRuntime.class)
                 .every(RegistryService.PRUNE_INTERVAL, registry::pruneRecentChanges);
@@ -147,6 +164,7 @@ public final class RegistryDomain implements Domain {
                         new RegistryReadBarrier(
                                 context.platform().clock(),
                                 registryGroups,
+                                registry.shards(),
                                 context.services().get(ServiceRuntime.class)));
     }
 
@@ -311,12 +329,26 @@ public final class RegistryDomain implements Domain {
                             "true",
                             "Move streaming clients between nodes until all have about the same number. If off, no client is moved from or to this node."),
                     Setting.number(
+                            "registry.shard-above-nodes",
+                            "3",
+                            "nodes",
+                            2,
+                            10_000,
+                            "A cluster with more nodes spreads the registry over shards of three replicas, and stays sharded. Use the same value on all nodes."),
+                    Setting.number(
+                            "registry.cache-idle-ms",
+                            "180000",
+                            "ms",
+                            12_000,
+                            86_400_000,
+                            "Time after which a node drops what it has cached from the registry's shards, unless a client uses it."),
+                    Setting.number(
                             "registry.max-instances",
                             "200000",
                             "instances",
                             1,
                             10_000_000,
-                            "Maximum number of registered instances; further registrations are rejected, as they are when memory.state-bytes is used up. A value above the default also allows 2,500 bytes for each instance beyond that limit."),
+                            "Maximum number of registered instances that one node holds; further registrations are rejected, as they are when memory.state-bytes is used up. A value above the default also allows 2,500 bytes for each instance beyond that limit."),
                     Setting.number(
                             "registry.push-bytes-per-second",
                             "0",

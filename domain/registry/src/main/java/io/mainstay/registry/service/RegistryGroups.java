@@ -4,6 +4,7 @@ import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
+import io.mainstay.registry.api.ServiceName;
 
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// The raft groups that store the registry. They are of kind `SERVICES` and have a replica on every
+/// The raft groups that store the registry until it is sharded. They have a replica on every
 /// node.
 ///
 /// @param groups may still be under construction; not called before [RegistryService#start()]
@@ -22,7 +23,7 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
     private static final long MAX_LAG_ENTRIES = 100;
 
     List<RaftGroup> all() {
-        return groups.get().hosted(GroupKind.SERVICES);
+        return groups.get().hosted(GroupKind.of(slots.get().groupOfSlot(0)));
     }
 
     RaftGroup group(int id) {
@@ -72,6 +73,10 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
     /// Returns the earliest of the groups' clocks, which timestamp their entries.
     long timeMs() {
         return all().stream().mapToLong(RaftGroup::timeMs).min().orElse(0);
+    }
+
+    RaftGroup homeOf(ServiceName name) {
+        return group(groupOf(name.namespace(), name.service()));
     }
 
     int groupOf(String namespace, String service) {

@@ -2,6 +2,7 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -10,6 +11,7 @@ import io.mainstay.registry.push.PushEngine;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Provides the registry's metrics and its section of the node overview.
@@ -35,6 +37,30 @@ final class RegistryMetrics {
                         "mainstay.registry.protected",
                         "Protection scopes (services or the whole registry) with suspended evictions"),
                 () -> protectedScopes(registry));
+        meters.counter(
+                Metric.of(
+                        "mainstay.registry.beats.forwarded",
+                        "Heartbeats that other nodes forwarded to this leader"),
+                registry::forwardedHeartbeats);
+        meters.gauge(
+                Metric.of("mainstay.registry.held", "Instances in this node's replicas and cache"),
+                registry::heldInstances);
+        meters.gauge(
+                Metric.of("mainstay.registry.shards", "Registry shards that have slots"),
+                () -> Set.copyOf(registry.shards().map().owners().values()).size());
+        meters.gauge(
+                Metric.of(
+                        "mainstay.registry.slots.moving",
+                        "Registry slots that have yet to move until the shards are even"),
+                () ->
+                        registry.isSharded()
+                                ? registry.shards()
+                                        .map()
+                                        .slotsToMove(
+                                                registry.shards().groups().stream()
+                                                        .map(DataGroup::id)
+                                                        .toList())
+                                : 0);
         registerPushMetrics(registry.pushEngine(), meters);
     }
 
@@ -74,7 +100,7 @@ final class RegistryMetrics {
     private static double count(ServiceRegistry registry, ServiceInstanceStatus status) {
         double count = 0;
         for (String namespace : registry.namespaces()) {
-            count += registry.view(namespace).statusCounts().getOrDefault(status, 0);
+            count += registry.directory(namespace).statusCounts().getOrDefault(status, 0);
         }
         return count;
     }
@@ -105,7 +131,7 @@ final class RegistryMetrics {
         int instances = 0;
         Map<ServiceInstanceStatus, Integer> statuses = new TreeMap<>();
         for (String namespace : registry.namespaces()) {
-            var view = registry.view(namespace);
+            var view = registry.directory(namespace);
             services += view.services().size();
             for (var status : view.statusCounts().entrySet()) {
                 instances += status.getValue();

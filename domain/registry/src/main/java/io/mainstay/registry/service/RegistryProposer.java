@@ -10,8 +10,9 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.OverrideRetention;
 import io.mainstay.registry.api.RegistryLimits;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.state.RegistryMachine;
+import io.mainstay.registry.shard.RegistryShards;
 import io.mainstay.registry.view.RegistryViews;
 
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,13 @@ import java.util.function.Consumer;
 /// Proposes the registry's commands to the raft group of their service. Thread-safe.
 final class RegistryProposer {
     private final RegistryGroups groups;
+    private final RegistryShards shards;
     private final RegistryViews views;
     private volatile OverrideRetention retention = (_, _) -> 0;
     private volatile Map<Integer, CommandWriter<Result<Long>>> writers = Map.of();
 
-    RegistryProposer(RegistryGroups groups, RegistryViews views) {
+    RegistryProposer(RegistryGroups groups, RegistryShards shards, RegistryViews views) {
+        this.shards = shards;
         this.groups = groups;
         this.views = views;
     }
@@ -66,17 +69,13 @@ final class RegistryProposer {
                 : new RegistryCommand.RemoveRetaining(key, registration, retentionMs);
     }
 
-    void expireOverrides(Map<Integer, RegistryMachine> machines) {
-        writers.forEach(
-                (group, writer) -> {
-                    if (machines.get(group) instanceof RegistryMachine machine
-                            && machine.nextExpiryMs() <= groups.timeMs()) {
-                        // Only the leader's proposal is accepted, and the next call retries a
-                        // failure.
-                        writer.writeAsLeader(
-                                encode(new RegistryCommand.ExpireOverrides(), true), _ -> {});
-                    }
-                });
+    /// Only a leader's proposal is accepted, and the next call retries a failure.
+    void expireOverrides() {
+        for (var replica : shards.replicas()) {
+            if (replica.machine().nextExpiryMs() <= replica.group().timeMs()) {
+                replica.writeAsLeader(encode(new RegistryCommand.ExpireOverrides(), true), _ -> {});
+            }
+        }
     }
 
     void submit(
@@ -101,12 +100,24 @@ final class RegistryProposer {
             done.accept(new Result.Rejected<>(Result.Kind.INVALID, error));
             return;
         }
-        submit(groups.groupOf(key.namespace(), key.service()), command, freesSpace, done);
+        if (shards.isActive()) {
+            shards.writer().write(key, encode(command, freesSpace), done);
+        } else {
+            submit(groups.groupOf(key.namespace(), key.service()), command, freesSpace, done);
+        }
     }
 
     /// Proposes an eviction as this leader's own decision. It has no effect if leadership has
     /// moved.
     void proposeEviction(RegistryCommand.Evict evict, Consumer<Result<Long>> done) {
+        if (shards.isActive()) {
+            shards.writer()
+                    .writeAsLeader(
+                            ServiceName.of(evict.key()),
+                            encode(eviction(evict.key(), evict.registration()), true),
+                            done);
+            return;
+        }
         int group = groups.groupOf(evict.key().namespace(), evict.key().service());
         CommandWriter<Result<Long>> writer = writers.get(group);
         if (writer == null) {

@@ -1,12 +1,15 @@
 package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceName;
+import io.mainstay.registry.shard.RegistryShards;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,17 +22,24 @@ import java.util.function.Consumer;
 /// Confirms with the leaders that this node's views are current. For protocols whose clients send
 /// no revision, and would replace their list with an older one. Thread-safe.
 ///
-/// A callback receives false if the barrier [fails][WithoutQuorum#FAIL]. It may run on an apply
+/// A callback receives false or a rejection if the barrier [fails][WithoutQuorum#FAIL]. It may run on an apply
 /// thread, and must not block.
 public final class RegistryReadBarrier {
+    public static final Result<Result.Empty> UNCONFIRMED =
+            new Result.Rejected<>(
+                    Result.Kind.UNAVAILABLE,
+                    "This node cannot confirm that its registry is current; try another node.");
 
     private final Clock clock;
+    private final RegistryShards shards;
     private final RegistryGroups groups;
 
     /// By raft group id.
     private final Map<Integer, ReadBarrier> barriers = new HashMap<>();
 
-    public RegistryReadBarrier(Clock clock, RegistryGroups groups, ServiceRuntime runtime) {
+    RegistryReadBarrier(
+            Clock clock, RegistryGroups groups, RegistryShards shards, ServiceRuntime runtime) {
+        this.shards = shards;
         this.clock = clock;
         this.groups = groups;
         groups.all()
@@ -40,13 +50,34 @@ public final class RegistryReadBarrier {
                                         runtime.readBarrier(WithoutQuorum.FAIL, group)));
     }
 
-    /// Waits until the view of a service has every change that was acknowledged more than `maxAge`
+    /// Waits until a scope is known, and has every change that was acknowledged more than `maxAge`
     /// ago. With zero, the read that follows is linearizable.
-    public void await(ServiceName name, Duration maxAge, Consumer<Boolean> done) {
-        await(groupOf(name), maxAge, done);
+    public void await(ReadScope scope, Duration maxAge, Consumer<Result<Result.Empty>> done) {
+        Consumer<Boolean> onChecked =
+                isCurrent -> done.accept(isCurrent ? Result.DONE : UNCONFIRMED);
+        if (!shards.isActive()) {
+            // The replica may learn during the wait that the slot has moved.
+            Consumer<Boolean> unlessMoved =
+                    isCurrent -> {
+                        if (isCurrent && shards.isActive()) {
+                            await(scope, maxAge, done);
+                        } else {
+                            onChecked.accept(isCurrent);
+                        }
+                    };
+            if (scope.isWithinService()) {
+                await(groupOf(scope.serviceName()), maxAge, unlessMoved);
+            } else {
+                awaitAll(maxAge, unlessMoved);
+            }
+        } else if (shards.loader().isCurrent(scope, maxAge)) {
+            done.accept(Result.DONE);
+        } else {
+            shards.loader().load(scope, true, done);
+        }
     }
 
-    /// Like [#await], for all services.
+    /// Confirms the services groups, and so that this node is not isolated. A failed shard has no effect on it.
     public void awaitAll(Duration maxAge, Consumer<Boolean> done) {
         List<RaftGroup> all = groups.all();
         AtomicInteger remaining = new AtomicInteger(all.size());
@@ -73,9 +104,11 @@ public final class RegistryReadBarrier {
         }
     }
 
-    /// Returns whether [#await] would succeed immediately.
-    public boolean isCurrent(ServiceName name, Duration maxAge) {
-        return isCurrent(groupOf(name), maxAge);
+    /// Returns whether [#await] would succeed immediately for a service or an instance.
+    public boolean isCurrent(ReadScope scope, Duration maxAge) {
+        return shards.isActive()
+                ? shards.loader().isCurrent(scope, maxAge)
+                : isCurrent(groupOf(scope.serviceName()), maxAge);
     }
 
     private boolean isCurrent(RaftGroup group, Duration maxAge) {

@@ -23,6 +23,7 @@ import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.OverrideRetention;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryTotals;
@@ -32,6 +33,7 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceSummary;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -42,6 +44,7 @@ import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.push.PushEngine;
+import io.mainstay.registry.shard.RegistryShards;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.state.ServiceSettingsTable;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +62,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -93,10 +96,14 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private final PushThread pushThread = new PushThread();
     private final PushEngine pushEngine;
     private final LongAdder heartbeats = new LongAdder();
-    private final LongAdder changes = new LongAdder();
+
     private final long createdNanos;
     private final ProvisionalRegistrar provisional;
-    private final Map<Integer, RegistryMachine> machines = new ConcurrentHashMap<>();
+    private final LocalRegistryState local;
+    private final RegistryShards shards;
+    private final LeaseRouting routing;
+    private final StoreMemory memory;
+    private final Map<Integer, RegistryMachine> machines;
     private final List<Threads.Handle> running = new ArrayList<>();
     private volatile @Nullable LeaseRpcService leaseRpc;
 
@@ -105,31 +112,39 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             RegistryGroups groups,
             RegistryConfig config,
             InstanceProbe probe,
-            StoreMemory memory) {
+            MemoryTree tree) {
         this.platform = platform;
         this.groups = groups;
         this.config = config;
         this.createdNanos = platform.clock().nanoTime();
         this.table = new LeaseTable(platform.clock()::nanoTime);
         this.views = new RegistryViews(config.recentWindowMs());
-        this.admission = new InstanceAdmission(memory, views);
-        this.proposer = new RegistryProposer(groups, views);
+        this.memory = tree.store(StoreKind.INSTANCES);
+        this.pushEngine =
+                new PushEngine(
+                        platform.clock(),
+                        this::subscribedView,
+                        config.pushBytesPerSecond(),
+                        pushThread::wake,
+                        platform.memory().pool(PoolKind.REGISTRY_SUBSCRIPTIONS));
+        this.local =
+                new LocalRegistryState(
+                        platform.clock(), groups, table, views, pushEngine, this::isStillRenewing);
+        this.shards = new RegistryShards(local, platform.clock(), tree, config.maxPendingBytes());
+        this.machines = shards.machines();
+        this.routing = new LeaseRouting(groups, shards);
+        this.admission = new InstanceAdmission(memory, shards, views);
+        this.proposer = new RegistryProposer(groups, shards, views);
         this.leaseManager =
                 new LeaseManager(
                         platform.clock(),
                         table,
-                        name -> groups.groupOf(name.namespace(), name.service()),
+                        routing::unitOf,
                         config.protection(),
                         probe,
                         views::instance,
                         proposer::proposeEviction);
-        this.pushEngine =
-                new PushEngine(
-                        platform.clock(),
-                        this::committedView,
-                        config.pushBytesPerSecond(),
-                        pushThread::wake,
-                        platform.memory().pool(PoolKind.REGISTRY_SUBSCRIPTIONS));
+
         this.provisional =
                 new ProvisionalRegistrar(
                         platform.clock(),
@@ -137,8 +152,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                         new IsolationDetector(
                                 config.isolationTimeout(), config.consistentNamespaces()),
                         table,
-                        views,
-                        this::visibleView,
+                        local,
+                        routing,
                         group -> Objects.requireNonNull(machines.get(group)),
                         (registration, done) ->
                                 proposer.submit(
@@ -154,7 +169,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                         leaseManager,
                         admission,
                         provisional,
-                        proposer);
+                        proposer,
+                        this::namespaces);
     }
 
     /// @param groups may be under construction; see [RegistryGroups]
@@ -167,7 +183,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             InstanceProbe probe,
             MemoryTree memory) {
         StoreMemory instances = memory.store(StoreKind.INSTANCES);
-        RegistryService service = new RegistryService(platform, groups, config, probe, instances);
+        RegistryService service = new RegistryService(platform, groups, config, probe, memory);
         instances.measureWith(service::heapBytes);
         instances.measureNamespacesWith(
                 sink ->
@@ -182,32 +198,45 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     private long heapBytes() {
-        long bytes = views.removedBytes() + provisional.heapBytes();
+        long bytes = views.removedBytes() + local.overlay().heapBytes() + shards.heapBytes();
         for (RegistryMachine machine : machines.values()) {
             bytes += machine.heapBytes();
         }
         return bytes;
     }
 
-    /// Returns the state machine for a raft group of kind `SERVICES`.
+    /// Returns the state machine for a raft group of kind `SERVICES` or `REGISTRY`.
     public StateMachine<?, ?> machineFor(GroupInfo group) {
-        return machines.computeIfAbsent(group.id(), id -> new RegistryMachine(sink(id)));
+        return shards.machineFor(group);
     }
 
-    private AppliedChanges.Sink sink(int group) {
-        // Update leases first, so that a heartbeat that follows the response finds its lease.
-        AppliedChanges.Sink visibleSink =
-                provisional.overlaySink(
-                        applied -> {
-                            table.applied(applied);
-                            views.applied(applied);
-                        },
-                        group);
-        return applied -> {
-            visibleSink.applied(applied);
-            pushEngine.applied(applied);
-            changes.add(applied.changes().size());
-        };
+    /// Returns the number of slots that have moved to these raft groups.
+    public long slotsIn(Collection<Integer> ids) {
+        return shards.map().owners().values().stream().filter(ids::contains).count();
+    }
+
+    RegistryShards shards() {
+        return shards;
+    }
+
+    /// Returns why this node can hold no more instances, or null.
+    @Nullable String ownExcess() {
+        int max = config.limits().maxInstances();
+        return heldInstances() >= max
+                ? "the registry has reached registry.max-instances (%d)".formatted(max)
+                : memory.excessWith(1);
+    }
+
+    int heldInstances() {
+        return table.size() + table.persistent().size();
+    }
+
+    long forwardedHeartbeats() {
+        return leaseManager.forwardedHeartbeats();
+    }
+
+    private boolean isStillRenewing(AppliedChanges.Entry deletion) {
+        return leaseRpc != null && provisional.isStillRenewing(deletion);
     }
 
     /// Starts the registry on a single node, without peers.
@@ -221,17 +250,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
         leaseManager.start(
-                rpc, groups::leaders, groups::voters, () -> acceptsFormatLevel(FormatLevel.V0_4));
+                rpc, routing::leaders, routing::voters, () -> acceptsFormatLevel(FormatLevel.V0_4));
         leaseRpc =
-                new LeaseRpcService(
-                        platform.clock(),
-                        table,
-                        leaseManager,
-                        rpc,
-                        name ->
-                                groups.group(groups.groupOf(name.namespace(), name.service()))
-                                        .status()
-                                        .leader());
+                new LeaseRpcService(platform.clock(), table, leaseManager, rpc, routing::leaderOf);
         groups.all().forEach(group -> group.addListener(leadershipListener(group.id())));
         proposer.start(config);
         pushThread.start(platform.threads(), pushEngine);
@@ -244,7 +265,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     /// Frees the retained overrides that have expired. Call it every [#PRUNE_INTERVAL].
     void expireOverrides() {
-        proposer.expireOverrides(machines);
+        proposer.expireOverrides();
     }
 
     /// Sets which overrides outlive their instance. Call it on every node, before leases expire.
@@ -275,6 +296,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     private void tick() {
+        routing.updateLeadership(leaseManager);
         RegistryMachine protectionMachine = machines.get(PROTECTION_GROUP);
         leaseManager.tick(protectionMachine == null || protectionMachine.isProtectionEnabled());
         provisional.tick();
@@ -301,7 +323,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
-        if (!provisional.cancel(key, done)) {
+        if (!provisional.cancel(key, isKnown(ReadScope.of(key)), done)) {
             int retentionMs = proposer.retentionMs(key, false);
             proposer.submit(
                     key,
@@ -373,7 +395,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void releaseProtection(String namespace, String service, Consumer<Result<Long>> done) {
-        if (!view(namespace).services().containsKey(service)) {
+        if (!mayExist(new ServiceName(namespace, service))) {
             done.accept(ServiceRegistry.NOT_FOUND);
             return;
         }
@@ -479,12 +501,18 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     public SortedMap<String, String> settings(ServiceName name) {
+        if (isSharded()) {
+            return shards.directory().settings(name);
+        }
         RegistryMachine machine = machines.get(groups.groupOf(name.namespace(), name.service()));
         return (machine == null ? ServiceSettingsTable.EMPTY : machine.settings()).of(name);
     }
 
     /// Returns the services of a namespace that have settings.
     public List<ServiceName> servicesWithSettings(String namespace) {
+        if (isSharded()) {
+            return shards.directory().withSettings(namespace);
+        }
         return machines.values().stream()
                 .flatMap(machine -> machine.settings().byService().keySet().stream())
                 .filter(name -> name.namespace().equals(namespace))
@@ -505,7 +533,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         LeaseSlot slot = table.find(key);
         if (slot == null) {
-            return table.persistent().contains(key) ? RenewOutcome.RENEWED : RenewOutcome.NOT_FOUND;
+            return isKnown(ReadScope.of(key)) && table.persistent().contains(key)
+                    ? RenewOutcome.RENEWED
+                    : RenewOutcome.NOT_FOUND;
         }
         if (ownerStampMs > slot.ownerStampMs()) {
             return RenewOutcome.STALE_REGISTRATION;
@@ -523,29 +553,50 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         return pushEngine;
     }
 
-    /// Returns a service as its raft group has it, without provisional instances.
-    private ServiceInstancesView committedView(ServiceName name) {
-        ServiceInstancesView committed = provisional.committedView(name);
-        return committed != null ? committed : visibleView(name);
-    }
-
-    /// Returns a service as this node serves it. For a service that does not exist, returns an
-    /// empty view at the raft group's applied offset. That offset is read first, so that it is not
-    /// older than the service's removal.
-    private ServiceInstancesView visibleView(ServiceName name) {
-        RaftGroup group = groups.group(groups.groupOf(name.namespace(), name.service()));
-        long applied = Math.max(0, group.status().appliedOffset());
-        ServiceInstancesView existing = views.view(name.namespace()).service(name.service());
-        return existing != null
-                ? existing
-                : new ServiceInstancesView(
-                        name.namespace(), name.service(), applied, List.of(), Map.of());
+    private ServiceInstancesView subscribedView(ServiceName name) {
+        return isSharded() ? shards.loader().subscribedView(name) : local.committedView(name);
     }
 
     /// Evicts an instance whose session ended, unless its lease has another holder by now, or it
     /// registered again after the offset `registration`.
     public void evict(InstanceKey key, long registration, LeaseHolder ended) {
         leaseManager.onSessionEnded(key, registration, ended);
+    }
+
+    @Override
+    public boolean isSharded() {
+        return shards.isActive();
+    }
+
+    @Override
+    public boolean isKnown(ReadScope scope) {
+        return !isSharded() || shards.loader().isKnown(scope);
+    }
+
+    @Override
+    public void load(ReadScope scope, Consumer<Result<Result.Empty>> done) {
+        if (isKnown(scope)) {
+            done.accept(Result.DONE);
+        } else {
+            shards.loader().load(scope, false, done);
+        }
+    }
+
+    @Override
+    public RegistryView directory(String namespace) {
+        return isSharded() ? shards.directory().of(namespace) : view(namespace);
+    }
+
+    @Override
+    public List<ServiceSummary> summaries(String namespace) {
+        return shards.directory().summaries(namespace);
+    }
+
+    @Override
+    public boolean mayExist(ServiceName name) {
+        return isSharded()
+                ? shards.directory().mayExist(name)
+                : ServiceRegistry.super.mayExist(name);
     }
 
     @Override
@@ -560,7 +611,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public List<String> namespaces() {
-        return views.namespaces();
+        return isSharded() ? shards.directory().namespaces() : views.namespaces();
     }
 
     @Override
@@ -591,7 +642,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public RegistryTotals totals() {
-        return new RegistryTotals(heartbeats.sum(), changes.sum());
+        return new RegistryTotals(heartbeats.sum(), local.changeCount());
     }
 
     @Override
@@ -604,5 +655,6 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public void close() {
         running.forEach(Threads.Handle::close);
         pushThread.close();
+        shards.close();
     }
 }

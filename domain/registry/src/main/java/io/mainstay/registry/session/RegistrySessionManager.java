@@ -7,9 +7,11 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.shard.InstanceSequencer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +33,7 @@ public final class RegistrySessionManager {
 
     private final ServiceRegistry registry;
     private final Evictor evictor;
+    private final InstanceSequencer sequencer = new InstanceSequencer();
     private final Clock clock;
     private final int maxSessions;
     private final ConcurrentHashMap<String, RegistrySession> sessions = new ConcurrentHashMap<>();
@@ -199,6 +202,35 @@ public final class RegistrySessionManager {
             ClientOrigin origin,
             boolean mayAdopt,
             Consumer<Result<Long>> done) {
+        whenKnown(registration.key(), () -> registerKnown(registration, origin, mayAdopt, done));
+    }
+
+    /// Runs the changes of an instance in order, once this node has its state. After a failure to load
+    /// it, the change reports the error.
+    private void whenKnown(InstanceKey key, Runnable change) {
+        if (!registry.isSharded()) {
+            change.run();
+            return;
+        }
+        sequencer.run(
+                key,
+                ended ->
+                        registry.load(
+                                ReadScope.of(key),
+                                _ -> {
+                                    try {
+                                        change.run();
+                                    } finally {
+                                        ended.run();
+                                    }
+                                }));
+    }
+
+    private void registerKnown(
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            boolean mayAdopt,
+            Consumer<Result<Long>> done) {
         Optional<RegisteredInstance> existing = findUnchanged(registration);
         if (mayAdopt
                 && existing.isPresent()
@@ -232,6 +264,6 @@ public final class RegistrySessionManager {
     }
 
     void cancel(InstanceKey key, Consumer<Result<Long>> done) {
-        registry.cancel(key, done);
+        whenKnown(key, () -> registry.cancel(key, done));
     }
 }

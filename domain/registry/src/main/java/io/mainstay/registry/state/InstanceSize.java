@@ -4,6 +4,7 @@ import io.mainstay.common.memory.HeapSize;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.CompactStringMap;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,16 @@ public final class InstanceSize {
     private static final int TREE_ENTRY_BYTES = 40;
 
     private InstanceSize() {}
+
+    public static long ofSettings(ServiceName name, Map<String, String> settings) {
+        return HeapSize.of(name.namespace())
+                + HeapSize.of(name.service())
+                + settings.entrySet().stream()
+                        .mapToLong(
+                                entry ->
+                                        HeapSize.of(entry.getKey()) + HeapSize.of(entry.getValue()))
+                        .sum();
+    }
 
     /// @param neighbour an instance that is counted already; the strings that it shares are not
     ///     counted again

@@ -4,6 +4,7 @@ import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
+import io.mainstay.registry.api.ServiceSummary;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ final class RegisteredService {
 
     /// The sum of each instance's [InstanceSize] beside its predecessor.
     private long instanceBytes;
+
+    /// Null after a change.
+    private @Nullable ServiceSummary summary;
 
     @Nullable RegisteredInstance find(String instanceId) {
         int index = indexOf(instanceId);
@@ -71,6 +75,7 @@ final class RegisteredService {
     }
 
     private void count(RegisteredInstance instance, int sign) {
+        summary = null;
         // Returning null removes the entry.
         statusCounts.merge(
                 instance.status(), sign, (sum, change) -> sum + change == 0 ? null : sum + change);
@@ -93,6 +98,13 @@ final class RegisteredService {
                 revision,
                 List.copyOf(instances),
                 Collections.unmodifiableMap(new EnumMap<>(statusCounts)));
+    }
+
+    ServiceSummary summary(ServiceName name) {
+        if (summary == null) {
+            summary = ServiceSummary.of(view(name));
+        }
+        return summary;
     }
 
     /// Returns a read-only live view of the instances.

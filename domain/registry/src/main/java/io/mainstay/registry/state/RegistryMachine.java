@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,26 +45,42 @@ import java.util.function.UnaryOperator;
 /// The state machine for the services of one raft group. Confined to the group's apply thread.
 ///
 /// A service exists as long as it has instances, and its revision is the raft offset of its last
-/// change. Each publish passes the changes since the previous one to the [AppliedChanges.Sink], so
+/// change, plus the [base][SlotOwnership#revisionBase] of a shard. Each publish passes the changes since the previous one to the [AppliedChanges.Sink], so
 /// a batch of many commands produces one view.
 public final class RegistryMachine implements StateMachine<RegistryCommand, Result<Long>> {
     private final AppliedChanges.Sink sink;
     private final StringPool stringPool = new StringPool();
-    private final TreeMap<ServiceName, RegisteredService> services = new TreeMap<>();
+    private final ServiceStore store = new ServiceStore();
+    private final SlotOwnership initialOwnership;
+    private final SlotStore slots;
     private final TreeSet<ServiceName> dirty = new TreeSet<>();
     private List<AppliedChanges.Entry> changes = new ArrayList<>();
-    private ServiceSettingsTable settings = ServiceSettingsTable.EMPTY;
-    private volatile ServiceSettingsTable publishedSettings = settings;
-    private final NamespaceBytes namespaceBytes = new NamespaceBytes();
-    private RetainedOverrideTable retained = new RetainedOverrideTable(this::countHeap);
+    private volatile ServiceSettingsTable publishedSettings = ServiceSettingsTable.EMPTY;
+    private volatile boolean hasMovedSlots;
     private volatile long nextExpiryMs = Long.MAX_VALUE;
-    private long heapBytes;
+
     private volatile long publishedHeapBytes;
     // Read by the lease ticker.
     private volatile boolean protectionEnabled = true;
 
     public RegistryMachine(AppliedChanges.Sink sink) {
+        this(sink, SlotOwnership.ALL);
+    }
+
+    /// @param sink gets every publish once the machine [has moved slots][#hasMovedSlots], also an empty one
+    public RegistryMachine(AppliedChanges.Sink sink, SlotOwnership initialOwnership) {
         this.sink = sink;
+        this.initialOwnership = initialOwnership;
+        this.slots = new SlotStore(store, initialOwnership);
+    }
+
+    public SlotStore slots() {
+        return slots;
+    }
+
+    /// Whether the group has taken part in a slot move. Any thread.
+    public boolean hasMovedSlots() {
+        return hasMovedSlots;
     }
 
     /// Returns false if an operator has turned eviction protection off. Callable from any thread.
@@ -85,7 +100,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     /// Returns the heap of the applied instances.
     public NamespaceBytes namespaceBytes() {
-        return namespaceBytes;
+        return store.namespaceBytes;
     }
 
     /// Returns the settings, which are at least as new as the published instances. Any thread.
@@ -104,8 +119,20 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
     }
 
     @java.lang.Override
-    public Applied<Result<Long>> apply(long offset, long timeMs, RegistryCommand command) {
-        retained.expire(timeMs);
+    public Applied<Result<Long>> apply(long logOffset, long timeMs, RegistryCommand command) {
+        slots.appliedOffset = logOffset;
+        long offset = logOffset + slots.ownership.revisionBase();
+        // An export is paged by index.
+        if (slots.ownership.phase() != SlotOwnership.Phase.EXPORTING) {
+            store.retained.expire(timeMs);
+        }
+        if (RegistryCommand.serviceOf(command) instanceof ServiceName name
+                && !slots.ownership.isWritable(name)) {
+            return Applied.of(
+                    new Result.Rejected<>(
+                            RegistryConflict.MOVED,
+                            "Service %s is moving to another shard; try again.".formatted(name)));
+        }
         return Applied.of(
                 switch (command) {
                     case Register(InstanceRegistration registration) ->
@@ -147,6 +174,9 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                     case RegistryCommand.RetainOverrides retain ->
                             retainOverrides(offset, timeMs, retain);
                     case RegistryCommand.ExpireOverrides _ -> new Result.Applied<>(offset);
+                    case RegistryCommand.FreezeSlots freeze -> slots.freeze(freeze);
+                    case RegistryCommand.ImportSlots page -> slots.importItems(page);
+                    case RegistryCommand.SettleSlots settle -> slots.settle(settle);
                     case PutSettings put -> putSettings(offset, timeMs, put);
                 });
     }
@@ -162,7 +192,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                     "Instance %s is persistent; deregister it first.".formatted(before.key()));
         }
         RegisteredInstance after = registered(before, registration, offset, timeMs);
-        retained.remove(registration.key());
+        store.retained.remove(registration.key());
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);
     }
 
@@ -174,7 +204,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
             long timeMs) {
         RegisteredInstance after =
                 InstanceTransitions.register(before, registration, offset, timeMs);
-        InstanceOverrides overrides = retained.find(registration.key(), timeMs);
+        InstanceOverrides overrides = store.retained.find(registration.key(), timeMs);
         // Enabling needs no override unless the owner is disabled.
         if (overrides != null
                 && overrides.status() == ServiceInstanceStatus.UP
@@ -215,14 +245,14 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
         RegisteredInstance before = find(command.key());
         Result<Long> result = evict(offset, timeMs, command.key(), command.registration());
         if (before != null && result.isApplied()) {
-            retained.put(
+            store.retained.put(
                     new RetainedOverrideTable.Row(
                             command.key(),
                             InstanceOverrides.of(before),
                             timeMs + command.retentionMs()));
             ServiceName name = ServiceName.of(command.key());
-            if (!services.containsKey(name)) {
-                retained.retainService(name, timeMs + command.retentionMs());
+            if (!store.services.containsKey(name)) {
+                store.retained.retainService(name, timeMs + command.retentionMs());
             }
         }
         return result;
@@ -235,13 +265,13 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
             return changedConcurrently(key);
         }
         ServiceName name = ServiceName.of(key);
-        if (!services.containsKey(name)
-                && settings.of(name).isEmpty()
-                && !retained.hasService(name, timeMs)
-                && retained.find(key, timeMs) == null) {
+        if (!store.services.containsKey(name)
+                && store.settings.of(name).isEmpty()
+                && !store.retained.hasService(name, timeMs)
+                && store.retained.find(key, timeMs) == null) {
             return ServiceRegistry.NOT_FOUND;
         }
-        retained.put(
+        store.retained.put(
                 new RetainedOverrideTable.Row(
                         key, command.overrides(), timeMs + command.retentionMs()));
         return new Result.Applied<>(offset);
@@ -357,7 +387,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     private Result<Long> putSettings(long offset, long timeMs, PutSettings put) {
         ServiceName name = new ServiceName(put.namespace(), put.service());
-        ServiceSettingsTable after = settings.with(name, put.entries());
+        ServiceSettingsTable after = store.settings.with(name, put.entries());
         String error = RegistryLimits.validate("service settings", after.of(name));
         if (error != null) {
             return new Result.Rejected<>(Result.Kind.LIMIT, error);
@@ -368,8 +398,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                     "The settings of all services exceed %d bytes; delete unused services."
                             .formatted(ServiceSettingsTable.MAX_BYTES));
         }
-        settings = after;
-        RegisteredService service = services.get(name);
+        store.settings = after;
+        RegisteredService service = store.services.get(name);
         if (service != null) {
             // Settings affect how instances are listed. A new revision of one notifies the
             // subscribers.
@@ -390,24 +420,13 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
     /// Imports the services that match `filter`, with their revisions, from a machine that is no
     /// longer in use.
     public void importServices(RegistryMachine other, Predicate<ServiceName> filter) {
-        other.services.forEach(
+        other.store.services.forEach(
                 (name, service) -> {
                     if (filter.test(name)) {
-                        services.put(name, service);
+                        store.services.put(name, service);
                     }
                 });
-        recountHeapBytes();
-    }
-
-    private void recountHeapBytes() {
-        heapBytes = 0;
-        namespaceBytes.clear();
-        services.forEach((name, service) -> countHeap(name, service.heapBytes()));
-    }
-
-    private void countHeap(ServiceName name, long change) {
-        heapBytes += change;
-        namespaceBytes.add(name.namespace(), change);
+        store.recount(store.retained.rows());
     }
 
     /// Imports the protection switch.
@@ -416,7 +435,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
     }
 
     private @Nullable RegisteredInstance find(InstanceKey key) {
-        RegisteredService service = services.get(ServiceName.of(key));
+        RegisteredService service = store.services.get(ServiceName.of(key));
         return service == null ? null : service.find(key.instanceId());
     }
 
@@ -425,26 +444,13 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
     }
 
     private Result<Long> put(Kind kind, RegisteredInstance after, long offset, long timeMs) {
-        ServiceName name = ServiceName.of(after.key());
-        RegisteredService service = services.computeIfAbsent(name, _ -> new RegisteredService());
-        long bytesBefore = service.heapBytes();
-        service.put(after);
-        countHeap(name, service.heapBytes() - bytesBefore);
-        service.revision = offset;
-        return recordChange(name, kind, after, offset, timeMs);
+        store.put(after, offset);
+        return recordChange(ServiceName.of(after.key()), kind, after, offset, timeMs);
     }
 
     private Result<Long> remove(RegisteredInstance before, long offset, long timeMs) {
-        ServiceName name = ServiceName.of(before.key());
-        RegisteredService service = Objects.requireNonNull(services.get(name));
-        long bytesBefore = service.heapBytes();
-        service.remove(before.key().instanceId());
-        countHeap(name, service.heapBytes() - bytesBefore);
-        service.revision = offset;
-        if (service.instances().isEmpty()) {
-            services.remove(name);
-        }
-        return recordChange(name, Kind.DELETED, before, offset, timeMs);
+        store.remove(before.key(), offset);
+        return recordChange(ServiceName.of(before.key()), Kind.DELETED, before, offset, timeMs);
     }
 
     private Result<Long> recordChange(
@@ -456,15 +462,17 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     @java.lang.Override
     public void publish(long appliedOffset) {
-        publishedSettings = settings;
-        publishedHeapBytes = heapBytes;
-        nextExpiryMs = retained.nextExpiryMs();
-        if (dirty.isEmpty()) {
+        publishedSettings = store.settings;
+        publishedHeapBytes = store.heapBytes;
+        nextExpiryMs = store.retained.nextExpiryMs();
+        slots.appliedOffset = appliedOffset;
+        hasMovedSlots = slots.ownership.move() > 0;
+        if (dirty.isEmpty() && !hasMovedSlots) {
             return;
         }
         List<ServiceInstancesView> changed = new ArrayList<>(dirty.size());
         for (ServiceName name : dirty) {
-            changed.add(viewOf(name, appliedOffset));
+            changed.add(slots.view(name));
         }
         AppliedChanges applied = new AppliedChanges(changed, changes);
         dirty.clear();
@@ -472,47 +480,42 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
         sink.applied(applied);
     }
 
-    private ServiceInstancesView viewOf(ServiceName name, long appliedOffset) {
-        RegisteredService service = services.get(name);
-        return service == null
-                ? new ServiceInstancesView(
-                        name.namespace(), name.service(), appliedOffset, List.of(), Map.of())
-                : service.view(name);
-    }
-
     @java.lang.Override
     public void snapshot(SnapshotSink out) {
-        RegistrySnapshotCodec.write(header(), services, out);
+        RegistrySnapshotCodec.write(header(), store.services, out);
     }
 
     private RegistrySnapshotCodec.Header header() {
-        return new RegistrySnapshotCodec.Header(protectionEnabled, settings, retained.rows());
+        return new RegistrySnapshotCodec.Header(
+                protectionEnabled,
+                store.settings,
+                store.retained.rows(),
+                slots.ownership.move() > 0 ? slots.ownership : null);
     }
 
     /// Instances are immutable, so only the lists of them are copied.
     @java.lang.Override
     public FrozenState frozenState() {
         RegistrySnapshotCodec.Header header = header();
-        TreeMap<ServiceName, RegisteredService> frozen = new TreeMap<>(services);
+        TreeMap<ServiceName, RegisteredService> frozen = new TreeMap<>(store.services);
         frozen.replaceAll((_, service) -> service.copy());
         return out -> RegistrySnapshotCodec.write(header, frozen, out);
     }
 
     @java.lang.Override
     public void restore(int version, StoredInput section) {
-        TreeMap<ServiceName, RegisteredService> before = new TreeMap<>(services);
-        services.clear();
+        TreeMap<ServiceName, RegisteredService> before = new TreeMap<>(store.services);
+        store.services.clear();
         RegistrySnapshotCodec.Header header =
-                RegistrySnapshotCodec.read(version, section, stringPool, services);
+                RegistrySnapshotCodec.read(version, section, stringPool, store.services);
         protectionEnabled = header.protectionEnabled();
-        settings = header.settings();
-        recountHeapBytes();
-        retained = new RetainedOverrideTable(this::countHeap);
-        header.retained().forEach(retained::put);
-        changes = RestoredSnapshotDiff.between(before, services);
+        store.settings = header.settings();
+        store.recount(header.retained());
+        slots.ownership = Objects.requireNonNullElse(header.ownership(), initialOwnership);
+        changes = RestoredSnapshotDiff.between(before, store.services);
         dirty.clear();
         dirty.addAll(before.keySet());
-        dirty.addAll(services.keySet());
+        dirty.addAll(store.services.keySet());
     }
 
     @java.lang.Override
@@ -522,11 +525,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     @java.lang.Override
     public int writtenVersion() {
-        return RegistrySnapshotCodec.versionOf(header(), services);
+        return RegistrySnapshotCodec.versionOf(header(), store.services);
     }
 
     @java.lang.Override
     public long digest() {
-        return RegistrySnapshotCodec.digest(header(), services);
+        return RegistrySnapshotCodec.digest(header(), store.services);
     }
 }

@@ -9,6 +9,8 @@ import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 import io.mainstay.registry.command.StringPool;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,13 +20,14 @@ import java.util.zip.CRC32C;
 /// Encodes and decodes the snapshot of a [RegistryMachine].
 ///
 /// ```
-/// protection enabled (1) | settings | retained overrides
+/// protection enabled (1) | settings | retained overrides | slot ownership
 /// | per service: namespace, service, revision, count, instances
 /// ```
 /// Services and instances are sorted by name, so equal states produce equal bytes. Version 1 has
-/// no settings and no persistent instances, and version 2 no retained overrides.
+/// no settings and no persistent instances, version 2 no retained overrides, and version 3 no slots.
 final class RegistrySnapshotCodec {
-    static final int VERSION = 3;
+    static final int VERSION = 4;
+    private static final int RETAINED_VERSION = 3;
     private static final int SETTINGS_VERSION = 2;
     private static final int FIRST_VERSION = 1;
 
@@ -32,7 +35,8 @@ final class RegistrySnapshotCodec {
     record Header(
             boolean protectionEnabled,
             ServiceSettingsTable settings,
-            List<RetainedOverrideTable.Row> retained) {}
+            List<RetainedOverrideTable.Row> retained,
+            @Nullable SlotOwnership ownership) {}
 
     /// The number of bytes buffered before a write to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
@@ -41,8 +45,11 @@ final class RegistrySnapshotCodec {
 
     /// Returns the oldest version that can hold the state.
     static int versionOf(Header header, SortedMap<ServiceName, RegisteredService> services) {
-        if (!header.retained().isEmpty()) {
+        if (header.ownership() != null) {
             return VERSION;
+        }
+        if (!header.retained().isEmpty()) {
+            return RETAINED_VERSION;
         }
         return header.settings().byService().isEmpty()
                         && services.values().stream()
@@ -59,12 +66,15 @@ final class RegistrySnapshotCodec {
         if (versionOf(header, services) > FIRST_VERSION) {
             header.settings().write(out);
         }
-        if (!header.retained().isEmpty()) {
+        if (!header.retained().isEmpty() || header.ownership() != null) {
             out.count(header.retained().size());
             for (RetainedOverrideTable.Row row : header.retained()) {
                 RetainedOverrideTable.Row.CODEC.write(out, row);
                 sink.writeIfFull(out);
             }
+        }
+        if (header.ownership() != null) {
+            SlotOwnership.CODEC.write(out, header.ownership());
         }
         for (Map.Entry<ServiceName, RegisteredService> entry : services.entrySet()) {
             RegisteredService service = entry.getValue();
@@ -101,7 +111,8 @@ final class RegistrySnapshotCodec {
                                 : ServiceSettingsTable.EMPTY,
                         version > SETTINGS_VERSION
                                 ? RetainedOverrideTable.Row.CODEC.readAll(in)
-                                : List.of());
+                                : List.of(),
+                        version > RETAINED_VERSION ? SlotOwnership.CODEC.read(in) : null);
         while (in.hasMore()) {
             String namespace = in.text();
             ServiceName name = new ServiceName(namespace, in.text());

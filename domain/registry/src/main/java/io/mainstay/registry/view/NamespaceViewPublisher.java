@@ -1,5 +1,6 @@
 package io.mainstay.registry.view;
 
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +38,22 @@ final class NamespaceViewPublisher {
 
     RegistryView current() {
         return current;
+    }
+
+    boolean hasSubscribers() {
+        return !subscriptions.isEmpty();
+    }
+
+    synchronized void forgetChanges(Set<InstanceKey> keys) {
+        recent.forget(keys);
+        RegistryView old = current;
+        current =
+                new RegistryView(
+                        namespace,
+                        old.sequence() + 1,
+                        old.services(),
+                        old.statusCounts(),
+                        recent.view());
     }
 
     boolean isUsed() {

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Overlays provisional instances on the committed state of one raft group. This node accepts them
-/// while the group has no leader, and they reach the raft log later.
+/// Overlays provisional instances on the committed state. This node accepts them
+/// while their raft group has no leader, and they reach the raft log later.
 ///
 /// | event | readers see |
 /// |---|---|
@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 /// | the log removes an instance that is still renewing | it, unchanged |
 /// | the instance [is removed][#remove] | the committed version, if any |
 ///
-/// Modified only on the group's apply thread; any thread may read.
+/// Thread-safe; reads take no lock.
 public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
 
     private final AppliedChanges.Sink downstream;
@@ -118,7 +118,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     }
 
     /// Returns a unique negative substitute for the raft offset of a registration.
-    public long nextOffset() {
+    public synchronized long nextOffset() {
         return --lastOffset;
     }
 
@@ -158,7 +158,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     }
 
     /// Adds an instance that is not in the raft log, or differs from the version there.
-    public void put(RegisteredInstance instance, long atMs) {
+    public synchronized void put(RegisteredInstance instance, long atMs) {
         ServiceName name = ServiceName.of(instance.key());
         OverlaidService before = services.get(name);
         if (before == null) {
@@ -172,7 +172,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     }
 
     /// Removes a provisional instance, so that only its committed state is visible.
-    public void remove(InstanceKey key, long atMs) {
+    public synchronized void remove(InstanceKey key, long atMs) {
         ServiceName name = ServiceName.of(key);
         OverlaidService before = services.get(name);
         RegisteredInstance instance =
@@ -207,7 +207,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     }
 
     @Override
-    public void applied(AppliedChanges committedChanges) {
+    public synchronized void applied(AppliedChanges committedChanges) {
         List<AppliedChanges.Entry> changes = new ArrayList<>(committedChanges.changes().size());
         for (AppliedChanges.Entry change : committedChanges.changes()) {
             if (!isSuperseded(change) && !retainIfRenewing(change)) {

@@ -9,6 +9,7 @@ import java.util.AbstractList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The service instance changes of one namespace within the delta window: the time for which a
@@ -100,10 +101,24 @@ final class RecentChangeLog {
         return start == end ? List.of() : new Window(log, start, end);
     }
 
+    void forget(Set<InstanceKey> keys) {
+        BitSet kept = new BitSet(end);
+        for (int i = start; i < end; i++) {
+            kept.set(i, !keys.contains(log[i].instance().key()));
+        }
+        if (kept.cardinality() < end - start) {
+            retain(kept);
+        }
+    }
+
     private void compact() {
+        retain(latestOfEach(log, start, end));
+    }
+
+    private void retain(BitSet kept) {
         Change[] oldLog = log;
         int[] oldSizes = sizes;
-        BitSet kept = latestOfEach(log, start, end);
+
         int capacity = Math.max(INITIAL_CAPACITY, kept.cardinality() * 2);
         log = new Change[capacity];
         sizes = new int[capacity];

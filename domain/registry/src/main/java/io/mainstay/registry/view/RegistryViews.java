@@ -94,6 +94,25 @@ public final class RegistryViews implements AppliedChanges.Sink {
         return publisher != null && publisher.isUsed();
     }
 
+    public long windowMs() {
+        return windowMs;
+    }
+
+    public List<String> subscribedNamespaces() {
+        return namespaces.values().stream()
+                .filter(NamespaceViewPublisher::hasSubscribers)
+                .map(publisher -> publisher.current().namespace())
+                .toList();
+    }
+
+    /// Drops the recent changes of instances whose later changes this node will not see.
+    public void forgetChanges(Set<InstanceKey> keys) {
+        keys.stream()
+                .map(InstanceKey::namespace)
+                .distinct()
+                .forEach(namespace -> publisherOf(namespace).forgetChanges(keys));
+    }
+
     /// Returns the used namespaces other than `default`.
     public Set<String> usedNamespaces() {
         Set<String> used = new TreeSet<>();

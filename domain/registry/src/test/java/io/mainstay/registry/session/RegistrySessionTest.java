@@ -33,9 +33,11 @@ class RegistrySessionTest {
                                 getClass().getClassLoader(),
                                 new Class<?>[] {ServiceRegistry.class},
                                 (_, method, args) ->
-                                        method.getName().equals("register")
-                                                ? register(args)
-                                                : Optional.empty());
+                                        switch (method.getName()) {
+                                            case "register" -> register(args);
+                                            case "isSharded" -> false;
+                                            default -> Optional.empty();
+                                        });
         RegistrySession session =
                 new RegistrySessionManager(registry, (_, _, _) -> {}, new SimClock(0), 1)
                         .open("client", "default", "", new RegistrySessionTerms(LEASE, 0), null);

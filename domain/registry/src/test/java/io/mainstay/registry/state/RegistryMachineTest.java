@@ -124,6 +124,9 @@ class RegistryMachineTest {
                             RegistryCommand.SetOverrides _,
                             RegistryCommand.RetainOverrides _,
                             RegistryCommand.ExpireOverrides _,
+                            RegistryCommand.FreezeSlots _,
+                            RegistryCommand.ImportSlots _,
+                            RegistryCommand.SettleSlots _,
                             RegistryCommand.RegisterIf _,
                             RegistryCommand.PutSettings _ -> {}
                 }

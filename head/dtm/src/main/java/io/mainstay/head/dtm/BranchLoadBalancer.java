@@ -1,5 +1,7 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.common.Result;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /// Resolves `lb://service/path` by round robin over the service's instances that are up.
 /// Thread-safe.
@@ -19,6 +22,11 @@ final class BranchLoadBalancer {
 
     BranchLoadBalancer(ServiceRegistry registry) {
         this.registry = registry;
+    }
+
+    /// Calls `done`, on any thread, once [#next] knows the service's instances.
+    void load(String namespace, String service, Consumer<Result<Result.Empty>> done) {
+        registry.load(ReadScope.ofService(namespace, service.toUpperCase(Locale.ROOT)), done);
     }
 
     /// Returns `scheme://host:port` of the next instance; empty if none is up.

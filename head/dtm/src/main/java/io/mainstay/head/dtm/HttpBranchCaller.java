@@ -121,14 +121,30 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             String rest = target.substring("lb://".length());
             int end = rest.indexOf('/');
             String service = end < 0 ? rest : rest.substring(0, end);
-            Optional<String> instance = balancer.next(call.namespace(), service);
-            if (instance.isEmpty()) {
-                done.accept(
-                        CallResult.unknown("no instance of service %s is up".formatted(service)));
-                return;
-            }
-            target = instance.get() + (end < 0 ? "" : rest.substring(end));
+            String path = end < 0 ? "" : rest.substring(end);
+            balancer.load(
+                    call.namespace(),
+                    service,
+                    loaded -> {
+                        if (!loaded.isApplied()) {
+                            done.accept(CallResult.unknown(loaded.message()));
+                            return;
+                        }
+                        balancer.next(call.namespace(), service)
+                                .ifPresentOrElse(
+                                        instance -> callAt(instance + path, call, done),
+                                        () ->
+                                                done.accept(
+                                                        CallResult.unknown(
+                                                                "no instance of service %s is up"
+                                                                        .formatted(service))));
+                    });
+        } else {
+            callAt(target, call, done);
         }
+    }
+
+    private void callAt(String target, BranchCall call, Consumer<CallResult> done) {
         URI uri;
         UriAuthority authority;
         try {

@@ -5,13 +5,17 @@ import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +82,12 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                 request.routed(parsed.resource().route());
             }
             if (EurekaAuthorizer.canAccessNamespace(principal, request.method(), parsed)) {
-                dispatch(request, parsed);
+                ReadScope scope = inbound.isSharded() ? scopeOf(parsed, request.method()) : null;
+                if (scope == null || inbound.isKnown(scope)) {
+                    dispatch(request, parsed);
+                } else {
+                    dispatchWhenLoaded(request, parsed, scope);
+                }
             } else {
                 EurekaResponses.sendError(
                         request, 403, EurekaAuthorizer.namespaceDeniedMessage(principal, parsed));
@@ -86,6 +95,51 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         } catch (InvalidEurekaInputException invalid) {
             rejectInvalid(request, invalid);
         }
+    }
+
+    /// Returns what a request reads from the registry. A registration has that in its body.
+    private static @Nullable ReadScope scopeOf(EurekaPath path, HttpMethod method) {
+        return switch (path.resource()) {
+            case INSTANCE, STATUS, METADATA -> ReadScope.of(key(path));
+            case APP ->
+                    method == HttpMethod.GET
+                            ? ReadScope.ofService(path.namespace(), path.app())
+                            : null;
+            case APPS, DELTA, ANY_INSTANCE, VIP, SECURE_VIP, BATCH ->
+                    ReadScope.ofNamespace(path.namespace());
+            case ASG, HOME, NONE -> null;
+        };
+    }
+
+    /// A heartbeat or a cancellation also proceeds on an isolated node, which may have the instance
+    /// provisionally, or accept it when it registers again.
+    private void dispatchWhenLoaded(HttpServerRequest request, EurekaPath path, ReadScope scope) {
+        boolean isOptional =
+                path.resource() == EurekaPath.Resource.INSTANCE
+                        && request.method() != HttpMethod.GET;
+        Context loop = Vertx.currentContext();
+        if (!request.isEnded()) {
+            request.pause();
+        }
+        inbound.load(
+                scope,
+                result ->
+                        loop.runOnContext(
+                                _ -> {
+                                    try {
+                                        if (result.isApplied() || isOptional) {
+                                            dispatch(request, path);
+                                        } else {
+                                            EurekaResponses.sendError(
+                                                    request, 503, result.message());
+                                        }
+                                    } catch (InvalidEurekaInputException invalid) {
+                                        rejectInvalid(request, invalid);
+                                    }
+                                    if (!request.isEnded()) {
+                                        request.resume();
+                                    }
+                                }));
     }
 
     private void dispatch(HttpServerRequest request, EurekaPath path)

@@ -3,6 +3,7 @@ package io.mainstay.head.eureka;
 import io.mainstay.head.web.BridgeHttpClient;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 
 /// Reconciles a Eureka peer's registry with the local one, at startup and after the peer was
 /// unreachable. Instances that only the peer has are imported. Local instances that are missing or
@@ -49,6 +52,16 @@ final class EurekaPeerReconciler {
         this.namespace = namespace;
         this.client = client;
         this.outbox = outbox;
+    }
+
+    /// Waits until this node has the whole namespace. What it lacks would be cancelled at the peer.
+    void loadNamespace() throws IOException, InterruptedException {
+        BlockingQueue<String> failure = new ArrayBlockingQueue<>(1);
+        inbound.load(ReadScope.ofNamespace(namespace), result -> failure.add(result.message()));
+        String message = failure.take();
+        if (!message.isEmpty()) {
+            throw new IOException(message);
+        }
     }
 
     Result run() throws IOException, InterruptedException, InvalidEurekaInputException {

@@ -68,6 +68,7 @@ final class EurekaPeerReplicator {
             return;
         }
         try {
+            reconciler.loadNamespace();
             if (!inSync) {
                 EurekaPeerReconciler.Result result = reconciler.run();
                 LOG.info(

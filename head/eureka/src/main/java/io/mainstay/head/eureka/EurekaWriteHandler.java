@@ -6,6 +6,7 @@ import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -67,12 +68,22 @@ final class EurekaWriteHandler {
         InstanceRegistration registration =
                 EurekaRegistrationMapper.toRegistration(
                         document, namespace, app, isReplication(request, namespace));
-        if (!isReplication(request, namespace)) {
-            RegisteredInstance existing = registry.instance(registration.key()).orElse(null);
-            registration = EurekaRegistrationMapper.keepExistingStatus(registration, existing);
-        }
-        registryFor(request, namespace)
-                .register(registration, origin(request, namespace), respondOnLoop(request, 204));
+        ServiceRegistry target = registryFor(request, namespace);
+        boolean keepsStatus = !isReplication(request, namespace);
+        ClientOrigin origin = origin(request, namespace);
+        Consumer<Result<Long>> done = respondOnLoop(request, 204);
+        // If the instance cannot be loaded, the registration fails too, or is provisional.
+        registry.load(
+                ReadScope.of(registration.key()),
+                _ ->
+                        target.register(
+                                keepsStatus
+                                        ? EurekaRegistrationMapper.keepExistingStatus(
+                                                registration,
+                                                registry.instance(registration.key()).orElse(null))
+                                        : registration,
+                                origin,
+                                done));
     }
 
     /// `PUT apps/{app}/{id}`: renews a lease. A 404 makes the client re-register immediately. A

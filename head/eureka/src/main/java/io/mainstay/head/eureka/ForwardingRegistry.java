@@ -7,12 +7,15 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceSummary;
 
 import java.util.List;
 import java.util.Map;
@@ -77,6 +80,36 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     @Override
     public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         return registry.renew(key, ownerStampMs, origin);
+    }
+
+    @Override
+    public boolean isSharded() {
+        return registry.isSharded();
+    }
+
+    @Override
+    public boolean isKnown(ReadScope scope) {
+        return registry.isKnown(scope);
+    }
+
+    @Override
+    public void load(ReadScope scope, Consumer<Result<Result.Empty>> done) {
+        registry.load(scope, done);
+    }
+
+    @Override
+    public RegistryView directory(String namespace) {
+        return registry.directory(namespace);
+    }
+
+    @Override
+    public List<ServiceSummary> summaries(String namespace) {
+        return registry.summaries(namespace);
+    }
+
+    @Override
+    public boolean mayExist(ServiceName name) {
+        return registry.mayExist(name);
     }
 
     @Override

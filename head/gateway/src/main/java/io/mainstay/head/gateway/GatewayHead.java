@@ -148,7 +148,7 @@ final class GatewayHead implements Head {
     private static UpstreamLoadBalancer createBalancer(HeadContext context) {
         ServiceRegistry registry = context.services().get(ServiceRegistry.class);
         return new UpstreamLoadBalancer(
-                (namespace, service) -> registry.view(namespace).service(service),
+                new NodeRegistryLookup(registry),
                 context.settings().text(GatewayHeadFactory.ZONE.key()),
                 context.platform().clock());
     }

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.Result;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.TargetUrl;
@@ -128,6 +129,26 @@ final class UpstreamDispatcher {
     }
 
     void dispatch() {
+        var loading = resources.balancer().load(spec.url, spec.route.balance());
+        if (loading == null) {
+            dispatchToKnownService();
+        } else {
+            var _ = loading.thenAccept(result -> client.schedule(0, () -> onLoaded(result)));
+        }
+    }
+
+    private void onLoaded(Result<Result.Empty> result) {
+        if (finished) {
+            return;
+        }
+        if (result.isApplied()) {
+            dispatchToKnownService();
+        } else {
+            fail(new UpstreamFailure(Cause.REGISTRY, "cannot be looked up in the registry"));
+        }
+    }
+
+    private void dispatchToKnownService() {
         Route route = spec.route;
         HedgeFilter hedge = route.hedge();
         if (attempts == 0 && (hedge != null || route.retryPercent() > 0)) {

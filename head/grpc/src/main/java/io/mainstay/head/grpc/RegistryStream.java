@@ -15,6 +15,7 @@ import io.mainstay.head.rpc.GrpcLogin;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.InstanceSelector;
 import io.mainstay.registry.push.PushEngine;
@@ -179,13 +180,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             case SUBSCRIBE -> subscribe(current, frame.getSubscribe());
             case UNSUBSCRIBE -> subscriptions.remove(upper(frame.getUnsubscribe().getService()));
             case LIST_SERVICES ->
-                    send(
-                            RegistryFrameMapper.services(
-                                    frame.getListServices().getRequestId(),
-                                    context.registry()
-                                            .view(current.namespace())
-                                            .services()
-                                            .keySet()));
+                    listServices(frame.getListServices().getRequestId(), current.namespace());
             case HELLO ->
                     throw new FrameRejectedException(
                             Status.INVALID_ARGUMENT, "Hello is allowed only as the first frame.");
@@ -194,6 +189,20 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                             Status.INVALID_ARGUMENT,
                             "The frame is empty or has a type that this node does not support.");
         }
+    }
+
+    private void listServices(long requestId, String namespace) {
+        ServiceRegistry registry = context.registry();
+        registry.load(
+                ReadScope.DIRECTORY,
+                loaded ->
+                        send(
+                                loaded.isApplied()
+                                        ? RegistryFrameMapper.services(
+                                                requestId,
+                                                registry.directory(namespace).services().keySet())
+                                        : RegistryFrameMapper.result(
+                                                requestId, loaded.map(_ -> 0L))));
     }
 
     private void register(RegistrySession current, ClientFrame frame)

@@ -8,6 +8,7 @@ public record UpstreamFailure(Cause cause, String message) {
     /// The kind of failure, with the HTTP status that the client receives.
     public enum Cause {
         NO_INSTANCE(503, "no-instance"),
+        REGISTRY(503, "registry-unavailable"),
         FORBIDDEN(502, "forbidden-target"),
         UNKNOWN_HOST(502, "unknown-host"),
         REFUSED(502, "connection-refused"),

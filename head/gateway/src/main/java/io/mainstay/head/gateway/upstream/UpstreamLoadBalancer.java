@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway.upstream;
 
+import io.mainstay.common.Result;
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -44,6 +46,18 @@ public final class UpstreamLoadBalancer {
 
         /// @param service the name in upper case
         @Nullable ServiceInstancesView of(String namespace, String service);
+
+        default boolean mayExist(String namespace, String service) {
+            return of(namespace, service) != null;
+        }
+
+        /// Returns null if [#of] has all instances, and otherwise the result of loading them.
+        ///
+        /// @param service in any case
+        default @Nullable CompletableFuture<Result<Result.Empty>> load(
+                String namespace, String service) {
+            return null;
+        }
     }
 
     /// The instances that can receive a service's requests.
@@ -93,6 +107,14 @@ public final class UpstreamLoadBalancer {
                 ? cached
                 : backends.computeIfAbsent(
                         key, _ -> new BackendInstance(host, port, secure, configured));
+    }
+
+    /// Returns null if this node knows the instances behind `url`, and otherwise the result of loading them.
+    public @Nullable CompletableFuture<Result<Result.Empty>> load(
+            TargetUrl url, LoadBalancingPolicy balance) {
+        return url.scheme().equals("lb") && balance.servers().isEmpty()
+                ? registry.load(balance.namespace(), url.host())
+                : null;
     }
 
     /// Chooses the instance for a request to `url`.
@@ -176,7 +198,7 @@ public final class UpstreamLoadBalancer {
 
     /// @param service the name in upper case
     public boolean isRegistered(String service) {
-        return registry.of(InstanceKey.DEFAULT_NAMESPACE, service) != null;
+        return registry.mayExist(InstanceKey.DEFAULT_NAMESPACE, service);
     }
 
     private @Nullable Candidates candidatesFor(String service, LoadBalancingPolicy balance) {

@@ -8,9 +8,8 @@ import io.mainstay.head.base.traffic.ConnectionSnapshot;
 import io.mainstay.head.base.traffic.ProtocolReport;
 import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceSummary;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,23 +44,22 @@ final class AnonymousClients {
             if (!caller.canAccess(namespace)) {
                 continue;
             }
-            for (ServiceInstancesView service : registry.view(namespace).services().values()) {
+            for (ServiceSummary service : registry.summaries(namespace)) {
                 String name =
                         namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
-                                ? service.service()
-                                : namespace + "/" + service.service();
-                for (RegisteredInstance instance : service.instances()) {
-                    count(portOf(instance).externalName(), name, 1);
+                                ? service.name().service()
+                                : service.name().toString();
+                if (service.selfRenewing() > 0) {
+                    count(AuthPort.EUREKA.externalName(), name, service.selfRenewing());
+                }
+                if (service.count() > service.selfRenewing()) {
+                    count(
+                            AuthPort.GRPC.externalName(),
+                            name,
+                            service.count() - service.selfRenewing());
                 }
             }
         }
-    }
-
-    /// An instance of a streaming client has a lease holder other than itself.
-    private static AuthPort portOf(RegisteredInstance instance) {
-        return instance.holder().equals(instance.key().instanceId())
-                ? AuthPort.EUREKA
-                : AuthPort.GRPC;
     }
 
     /// Counts the open connections.

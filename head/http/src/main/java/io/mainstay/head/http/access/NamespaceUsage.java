@@ -1,6 +1,7 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
@@ -10,7 +11,9 @@ import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.service.RegistryReadBarrier;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
@@ -19,6 +22,7 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.TransactionFilter;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,6 +67,15 @@ final class NamespaceUsage {
             counts.put(
                     Quota.REDIS_BYTES.externalName(),
                     keyspace.stats().thenApply(stats -> redisBytes(stats, namespace)));
+        }
+        ServiceRegistry registry = context.get(ServiceRegistry.class);
+        if (registry.isSharded()) {
+            CompletableFuture<Result.Empty> listed = new CompletableFuture<>();
+            context.get(RegistryReadBarrier.class)
+                    .await(ReadScope.DIRECTORY, Duration.ZERO, result -> result.complete(listed));
+            counts.put(
+                    "services",
+                    listed.thenApply(_ -> registry.directory(namespace).services().size()));
         }
         Map<String, Long> usage = withoutGroups(namespace);
         return CompletableFuture.allOf(counts.values().toArray(CompletableFuture<?>[]::new))
@@ -126,7 +139,7 @@ final class NamespaceUsage {
                 .ifPresent(topics -> addTopics(topics.in(namespace), usage));
         usage.put(
                 "services",
-                (long) context.get(ServiceRegistry.class).view(namespace).services().size());
+                (long) context.get(ServiceRegistry.class).directory(namespace).services().size());
         Gateway gateway = context.find(Gateway.class);
         if (gateway != null) {
             usage.put(

@@ -31,6 +31,7 @@ import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -355,7 +356,7 @@ final class GatewayCalls {
     }
 
     private boolean isRegistered(String service) {
-        return registry.view(InstanceKey.DEFAULT_NAMESPACE).service(service) != null;
+        return registry.mayExist(new ServiceName(InstanceKey.DEFAULT_NAMESPACE, service));
     }
 
     /// Explains how the gateway would handle a request, such as `{"method": "GET", "url":

@@ -17,6 +17,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
@@ -52,25 +53,32 @@ final class RegistryCalls {
                         ROOT + "/namespaces",
                         AdminPermission.MONITOR_CLUSTER,
                         ResponseType.pageOf(NamespaceJson.class),
-                        this::listNamespaces),
+                        reading(_ -> ReadScope.DIRECTORY, this::listNamespaces)),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services",
                         AdminPermission.onService(Action.MONITOR),
                         ResponseType.pageOf(ServiceJson.class),
-                        this::listServices),
+                        reading(_ -> ReadScope.DIRECTORY, this::listServices)),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
                         AdminPermission.onService(Action.MONITOR),
                         ResponseType.pageOf(InstanceJson.class),
-                        this::showService),
+                        reading(
+                                request ->
+                                        ReadScope.ofService(
+                                                request.registryNamespace(),
+                                                normalizeService(request.pathParam(0))),
+                                this::showService)),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/events",
                         AdminPermission.onService(Action.MONITOR),
                         ResponseType.OTHER,
-                        this::streamEvents),
+                        reading(
+                                request -> ReadScope.ofNamespace(request.registryNamespace()),
+                                this::streamEvents)),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/protection",
@@ -88,7 +96,7 @@ final class RegistryCalls {
                         INSTANCE,
                         AdminPermission.onService(Action.MONITOR),
                         ResponseType.of(InstanceDetailsJson.class),
-                        this::show),
+                        reading(request -> ReadScope.of(key(request)), this::show)),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE,
@@ -100,7 +108,7 @@ final class RegistryCalls {
                         INSTANCE,
                         AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
-                        this::cancel),
+                        reading(request -> ReadScope.of(key(request)), this::cancel)),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/status",
@@ -133,6 +141,32 @@ final class RegistryCalls {
                         this::releaseProtection));
     }
 
+    private interface ScopeParser {
+        ReadScope parse(AdminRequest request) throws BadRequestException;
+    }
+
+    /// Returns a handler that first waits until this node has what the request reads.
+    private AdminRoute.RouteHandler reading(ScopeParser parser, AdminRoute.RouteHandler handler) {
+        return request -> {
+            ReadScope scope = parser.parse(request);
+            if (registry.isKnown(scope)) {
+                handler.run(request);
+                return;
+            }
+            Consumer<Result.Empty> onLoaded =
+                    _ -> {
+                        try {
+                            if (!request.http().response().closed()) {
+                                handler.run(request);
+                            }
+                        } catch (BadRequestException invalid) {
+                            request.reject(invalid);
+                        }
+                    };
+            registry.load(scope, request.onLoop(result -> request.respondTo(result, onLoaded)));
+        };
+    }
+
     private static InstanceKey key(AdminRequest request) throws BadRequestException {
         return new InstanceKey(
                 request.registryNamespace(),
@@ -157,14 +191,14 @@ final class RegistryCalls {
         List<NamespaceJson> items =
                 names.stream()
                         .filter(name -> RegistryRoutes.isVisible(principal, name))
-                        .map(name -> NamespaceJson.of(registry.view(name)))
+                        .map(name -> NamespaceJson.of(registry.directory(name)))
                         .toList();
         ListPager.of(NamespaceJson.class, NamespaceJson::namespace).respond(request, items);
     }
 
     private void listServices(AdminRequest request) throws BadRequestException {
         List<ServiceJson> items =
-                registry.view(request.registryNamespace()).services().values().stream()
+                registry.directory(request.registryNamespace()).services().values().stream()
                         .map(ServiceJson::of)
                         .toList();
         ListPager.of(ServiceJson.class, ServiceJson::service).respond(request, items);
@@ -280,7 +314,7 @@ final class RegistryCalls {
         String requested = normalizeService(request.query("service", ""));
         List<String> services =
                 requested.isEmpty()
-                        ? List.copyOf(registry.view(namespace).services().keySet())
+                        ? List.copyOf(registry.directory(namespace).services().keySet())
                         : List.of(requested);
         String description =
                 "release of eviction protection for "

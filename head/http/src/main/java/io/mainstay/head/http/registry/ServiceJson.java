@@ -1,6 +1,5 @@
 package io.mainstay.head.http.registry;
 
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 /// A registered service.
@@ -12,9 +11,7 @@ record ServiceJson(String namespace, String service, long revision, int instance
                 service.namespace(),
                 service.service(),
                 service.revision(),
-                service.instances().size(),
-                service.instances().stream()
-                        .filter(each -> each.status() == ServiceInstanceStatus.UP)
-                        .count());
+                service.count(),
+                service.upCount());
     }
 }

@@ -13,6 +13,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.Listing;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
@@ -153,8 +154,13 @@ record ServiceMapCalls(AdminContext context) {
             List<FlowReport> flows = inputs.flows.all();
             ServiceGraph graph = new ServiceGraph();
             ServiceMatcher matcher = new ServiceMatcher();
-            context.get(ServiceRegistry.class)
-                    .view(namespace)
+            ServiceRegistry registry = context.get(ServiceRegistry.class);
+            boolean hasAddresses = registry.isKnown(ReadScope.ofNamespace(namespace));
+            if (!hasAddresses) {
+                warnings.add(
+                        "Clients are matched by name only: this node has not cached the namespace's instances.");
+            }
+            (hasAddresses ? registry.view(namespace) : registry.directory(namespace))
                     .services()
                     .values()
                     .forEach(service -> graph.add(matcher.add(service)));

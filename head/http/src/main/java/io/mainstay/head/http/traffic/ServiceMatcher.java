@@ -5,7 +5,6 @@ import io.mainstay.head.http.traffic.MapEdgeJson.Match;
 import io.mainstay.head.http.traffic.MapVertexJson.Kind;
 import io.mainstay.head.http.traffic.ServiceGraph.End;
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
@@ -40,13 +39,10 @@ final class ServiceMatcher {
 
     /// Adds a service, and returns its vertex.
     MapVertexJson add(ServiceInstancesView service) {
-        long up =
-                service.instances().stream()
-                        .filter(each -> each.status() == ServiceInstanceStatus.UP)
-                        .count();
+
         MapVertexJson vertex =
                 MapVertexJson.of(Kind.SERVICE, service.service())
-                        .withInstances(service.instances().size(), up);
+                        .withInstances(service.count(), service.upCount());
         index(byName, service.service(), vertex);
         for (RegisteredInstance instance : service.instances()) {
             for (String host : List.of(instance.ip(), instance.host())) {

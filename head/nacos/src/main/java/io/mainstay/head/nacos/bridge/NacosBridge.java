@@ -3,6 +3,7 @@ package io.mainstay.head.nacos.bridge;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.Result;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -20,6 +21,7 @@ import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.service.RegistryReadBarrier;
 import io.mainstay.registry.service.RegistryService;
@@ -205,7 +207,13 @@ public final class NacosBridge implements AutoCloseable {
 
     private Stream<InstanceKey> importedKeys() {
         return namespaces().stream()
-                .flatMap(namespace -> registry.view(namespace).services().values().stream())
+                .flatMap(namespace -> registry.directory(namespace).services().values().stream())
+                .filter(service -> registry.isKnown(ReadScope.of(service.name())))
+                .flatMap(
+                        service ->
+                                Stream.ofNullable(
+                                        registry.view(service.namespace())
+                                                .service(service.service())))
                 .flatMap(service -> service.instances().stream())
                 .filter(BridgedServiceReconciler::isImported)
                 .map(instance -> instance.key());
@@ -217,11 +225,14 @@ public final class NacosBridge implements AutoCloseable {
             problems = List.of();
             return;
         }
-        CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
-        barrier.awaitAll(Duration.ZERO, isCurrent::complete);
-        if (!isCurrent.join()) {
-            isPolling = false;
-            return;
+        for (String namespace : namespaces()) {
+            CompletableFuture<Result<Result.Empty>> loaded = new CompletableFuture<>();
+            barrier.await(ReadScope.ofNamespace(namespace), Duration.ZERO, loaded::complete);
+            if (!loaded.join().isApplied()) {
+                LOG.warn("Cannot bridge namespace {}: {}", namespace, loaded.join().message());
+                isPolling = false;
+                return;
+            }
         }
         if (!isPolling) {
             isPolling = true;

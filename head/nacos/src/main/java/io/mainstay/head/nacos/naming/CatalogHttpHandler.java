@@ -7,6 +7,7 @@ import io.mainstay.head.nacos.transport.NacosHttpCall;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosJson;
+import io.mainstay.registry.api.ReadScope;
 import io.vertx.core.http.HttpMethod;
 
 import tools.jackson.core.JsonGenerator;
@@ -139,7 +140,7 @@ record CatalogHttpHandler(NacosServiceCatalog catalog) {
 
     private void search(NacosHttpCall call, List<NacosServiceName> all) {
         NacosFields form = call.fields();
-        boolean hasInstances = form.bool("withInstances", false);
+
         boolean skipsEmpty = form.bool("ignoreEmptyService", form.bool("hasIpCount", false));
         List<NacosServiceName> found =
                 all.stream()
@@ -149,10 +150,21 @@ record CatalogHttpHandler(NacosServiceCatalog catalog) {
                                                 && service.group()
                                                         .contains(form.string("groupNameParam")))
                         .filter(
-                                service ->
-                                        !skipsEmpty
-                                                || catalog.instances(service).findAny().isPresent())
+                                skipsEmpty && !all.isEmpty()
+                                        ? catalog.hasInstances(all.getFirst().namespace())
+                                        : _ -> true)
                         .toList();
+        catalog.whenKnown(
+                call,
+                NamingCalls.page(call, found, CATALOG_PAGE_SIZE).stream()
+                        .map(service -> ReadScope.of(service.inRegistry()))
+                        .toList(),
+                () -> respondWithServices(call, found));
+    }
+
+    private void respondWithServices(NacosHttpCall call, List<NacosServiceName> found) {
+        NacosFields form = call.fields();
+        boolean hasInstances = form.bool("withInstances", false);
         NacosJson.Writer page =
                 NacosJson.arrayOf(
                         NamingCalls.page(call, found, CATALOG_PAGE_SIZE),

@@ -8,12 +8,14 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.session.ChangeOutcomeCombiner;
 import io.mainstay.registry.session.RegistrySession;
 import io.mainstay.registry.session.RegistrySessionConnection;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.session.RegistrySessionTerms;
+import io.mainstay.registry.shard.InstanceSequencer;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +40,7 @@ final class ConnectionInstances implements RegistrySessionConnection {
     private final ServiceRegistry registry;
     private final ClientOrigin origin;
     private final Map<NacosServiceName, ServiceInstances> services = new HashMap<>();
+    private final InstanceSequencer sequencer = new InstanceSequencer();
     private int count;
 
     private static final class ServiceInstances {
@@ -75,6 +78,25 @@ final class ConnectionInstances implements RegistrySessionConnection {
 
     InstanceRegistration toRegistration(NacosServiceName service, NacosInstance instance) {
         return NacosInstanceMapper.toRegistration(service, instance, session.clientId(), LEASE, "");
+    }
+
+    /// Runs the changes of a service in order, each once this node has its instances, or fails the call.
+    void whenKnown(
+            NacosCall call, NacosServiceName service, List<ReadScope> scopes, Runnable change) {
+        if (!registry.isSharded()) {
+            change.run();
+            return;
+        }
+        sequencer.run(
+                new InstanceKey(service.namespace(), service.grouped(), ""),
+                ended ->
+                        ChangeOutcomeCombiner.forEach(
+                                scopes,
+                                (scope, done) ->
+                                        registry.load(
+                                                scope, result -> done.accept(result.map(_ -> 0L))),
+                                NamingCalls.afterChange(call, change)
+                                        .andThen(_ -> connection.execute(ended))));
     }
 
     /// Registers the new set before it cancels the old one, so that subscribers see no gap.

@@ -7,8 +7,10 @@ import io.mainstay.head.nacos.wire.NacosErrorCode;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosJson;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.service.RegistryService;
@@ -16,7 +18,9 @@ import io.vertx.core.http.HttpMethod;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Handles HTTP registrations, heartbeats and instance queries.
 record InstanceHttpHandler(
@@ -181,23 +185,19 @@ record InstanceHttpHandler(
                     }
                     renewed.accept(instance.lease());
                 };
-        unconnected
-                .renew(service, address, hasCluster, origin(call))
-                .filter(_ -> catalog.isRecent(service))
+        InstanceKey key = address.keyIn(service);
+        Supplier<Optional<RegisteredInstance>> renew =
+                () -> unconnected.renew(service, address, hasCluster, origin(call));
+        (catalog.canMatch(key, !hasCluster) ? renew.get() : Optional.<RegisteredInstance>empty())
+                .filter(_ -> catalog.isRecent(ReadScope.of(key)))
                 .ifPresentOrElse(
                         onRenewed,
                         () ->
                                 catalog.whenCurrent(
                                         call,
-                                        service,
-                                        () ->
-                                                unconnected
-                                                        .renew(
-                                                                service,
-                                                                address,
-                                                                hasCluster,
-                                                                origin(call))
-                                                        .ifPresentOrElse(onRenewed, notFound)));
+                                        key,
+                                        !hasCluster,
+                                        () -> renew.get().ifPresentOrElse(onRenewed, notFound)));
     }
 
     private static void respondToHeartbeat(NacosHttpCall call, int code, int intervalMs) {

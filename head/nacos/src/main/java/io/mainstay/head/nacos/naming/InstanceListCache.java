@@ -3,6 +3,7 @@ package io.mainstay.head.nacos.naming;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.nacos.transport.NacosCall;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.service.RegistryReadBarrier;
@@ -47,7 +48,8 @@ final class InstanceListCache {
         Slot slot = slotOf(query);
         EncodedInstanceList list = slot.current();
         if (barrier.isCurrent(
-                slot.name, list.isEmpty() ? Duration.ZERO : NacosServiceCatalog.MAX_LAG)) {
+                ReadScope.of(slot.name),
+                list.isEmpty() ? Duration.ZERO : NacosServiceCatalog.MAX_LAG)) {
             done.accept(slot.current().requireSendable());
         } else {
             catalog.whenCurrent(

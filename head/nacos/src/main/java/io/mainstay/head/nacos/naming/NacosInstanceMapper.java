@@ -8,6 +8,7 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceSummary;
 
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class NacosInstanceMapper {
     public static final String BRIDGE_HOLDER = "nacos-bridge";
 
     /// `GROUP@@name` as registered. Absent on instances of other protocols.
-    static final String SERVICE = "nacos.service";
+    static final String SERVICE = ServiceSummary.SPELLING_ATTRIBUTE;
 
     /// The address from which a persistent instance was registered, which decides if it is probed.
     static final String SOURCE = "nacos.source";

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos.naming;
 
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.AddressAnnouncer;
@@ -103,13 +104,16 @@ public final class NacosNaming implements AutoCloseable {
     }
 
     private static void reportStatus(NacosHttpCall call, RegistryReadBarrier barrier) {
-        barrier.awaitAll(
-                NacosServiceCatalog.MAX_LAG,
+        var done =
                 NamingCalls.afterBarrier(
                         call,
                         () ->
                                 NamingCalls.respond(
-                                        call, json -> json.writeStringProperty("status", "UP"))));
+                                        call, json -> json.writeStringProperty("status", "UP")));
+        barrier.awaitAll(
+                NacosServiceCatalog.MAX_LAG,
+                isCurrent ->
+                        done.accept(isCurrent ? Result.DONE : RegistryReadBarrier.UNCONFIRMED));
     }
 
     @Override

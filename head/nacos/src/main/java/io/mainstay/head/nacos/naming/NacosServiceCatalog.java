@@ -5,13 +5,16 @@ import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.wire.NacosErrorCode;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosJson;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.service.RegistryReadBarrier;
 import io.mainstay.registry.service.RegistryService;
+import io.mainstay.registry.session.ChangeOutcomeCombiner;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads the registry by Nacos's names. Thread-safe.
@@ -41,19 +46,80 @@ public final class NacosServiceCatalog {
 
     /// Runs `read` once this node has every acknowledged change of the service, or fails the call.
     void whenCurrent(NacosCall call, NacosServiceName service, Runnable read) {
-        barrier.await(service.inRegistry(), Duration.ZERO, NamingCalls.afterBarrier(call, read));
+        whenCurrent(call, ReadScope.of(service.inRegistry()), read);
+    }
+
+    void whenCurrent(NacosCall call, ReadScope scope, Runnable read) {
+        barrier.await(scope, Duration.ZERO, NamingCalls.afterBarrier(call, read));
+    }
+
+    /// Waits for one instance, which needs no room for the rest of its service.
+    ///
+    /// @param mayMatchOthers whether `read` searches the service if the instance does not exist
+    void whenCurrent(NacosCall call, InstanceKey key, boolean mayMatchOthers, Runnable read) {
+        whenCurrent(
+                call,
+                ReadScope.of(key),
+                () -> {
+                    if (canMatch(key, mayMatchOthers)) {
+                        read.run();
+                    } else {
+                        whenCurrent(call, ReadScope.of(ServiceName.of(key)), read);
+                    }
+                });
+    }
+
+    /// Whether a search for the instance cannot find another in an incomplete list.
+    boolean canMatch(InstanceKey key, boolean mayMatchOthers) {
+        return !mayMatchOthers
+                || registry.instance(key).isPresent()
+                || registry.isKnown(ReadScope.of(ServiceName.of(key)));
+    }
+
+    /// Runs `read` once this node has all scopes, or fails the call.
+    void whenKnown(NacosCall call, List<ReadScope> scopes, Runnable read) {
+        if (scopes.stream().allMatch(registry::isKnown)) {
+            read.run();
+            return;
+        }
+        ChangeOutcomeCombiner.forEach(
+                scopes,
+                (scope, done) -> registry.load(scope, result -> done.accept(result.map(_ -> 0L))),
+                NamingCalls.afterChange(call, read));
+    }
+
+    /// Returns a test of whether a service of the namespace has instances, by the directory.
+    Predicate<NacosServiceName> hasInstances(String namespace) {
+        return namesWithInstances(namespace).collect(Collectors.toSet())::contains;
+    }
+
+    private Stream<NacosServiceName> namesWithInstances(String namespace) {
+        return registry.summaries(namespace).stream()
+                .flatMap(
+                        service ->
+                                service.spellings().isEmpty()
+                                        ? Stream.of(NacosServiceName.of(service.name()))
+                                        : service.spellings().stream()
+                                                .map(
+                                                        spelling ->
+                                                                NacosServiceName.of(
+                                                                        namespace,
+                                                                        NacosServiceName
+                                                                                .DEFAULT_GROUP,
+                                                                        spelling)));
     }
 
     /// Returns whether this node is known to lag by at most [#MAX_LAG].
-    boolean isRecent(NacosServiceName service) {
-        return barrier.isCurrent(service.inRegistry(), MAX_LAG);
+    boolean isRecent(ReadScope scope) {
+        return barrier.isCurrent(scope, MAX_LAG);
     }
 
     /// Passes on the services of the call's namespace, sorted by name, or fails the call.
     void listServices(NacosCall call, Consumer<List<NacosServiceName>> done) {
         String namespace = NamingCalls.namespace(call, Action.READ);
         NamingCalls.rejectSelector(call);
-        barrier.awaitAll(
+        barrier.await(
+                ReadScope.DIRECTORY,
                 Duration.ZERO,
                 NamingCalls.afterBarrier(call, () -> done.accept(services(namespace))));
     }
@@ -84,19 +150,7 @@ public final class NacosServiceCatalog {
                 new TreeSet<>(
                         Comparator.comparing(NacosServiceName::name)
                                 .thenComparing(NacosServiceName::group));
-        for (ServiceInstancesView service : registry.view(namespace).services().values()) {
-            String previous = null;
-            for (RegisteredInstance instance : service.instances()) {
-                String spelling = instance.attributes().get(NacosInstanceMapper.SERVICE);
-                if (spelling != null && !spelling.equals(previous)) {
-                    names.add(NacosServiceName.of(instance));
-                    previous = spelling;
-                }
-            }
-            if (previous == null) {
-                names.add(NacosServiceName.of(service.instances().getFirst()));
-            }
-        }
+        namesWithInstances(namespace).forEach(names::add);
         for (ServiceName service : registry.servicesWithSettings(namespace)) {
             for (String key : registry.settings(service).keySet()) {
                 if (key.startsWith(NacosServiceSettings.KEY_PREFIX)) {

@@ -34,6 +34,11 @@ public record NacosServiceName(String namespace, String group, String name) {
         if (spelling != null) {
             return of(key.namespace(), DEFAULT_GROUP, spelling);
         }
+        return of(ServiceName.of(key));
+    }
+
+    /// Returns the name of a service that was registered through another protocol.
+    static NacosServiceName of(ServiceName key) {
         NacosServiceName upper = of(key.namespace(), DEFAULT_GROUP, key.service());
         return new NacosServiceName(
                 key.namespace(), upper.group, upper.name.toLowerCase(Locale.ROOT));

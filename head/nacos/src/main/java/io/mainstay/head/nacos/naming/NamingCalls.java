@@ -64,17 +64,16 @@ final class NamingCalls {
     }
 
     /// Returns a callback for a read barrier that continues with `next`, or fails the call.
-    static Consumer<Boolean> afterBarrier(NacosCall call, Runnable next) {
-        return isCurrent ->
+    static Consumer<Result<Result.Empty>> afterBarrier(NacosCall call, Runnable next) {
+        return result ->
                 call.execute(
                         () -> {
-                            if (isCurrent) {
+                            if (result.isApplied()) {
                                 next.run();
                             } else {
                                 call.fail(
                                         new NacosException(
-                                                NacosException.Kind.UNAVAILABLE,
-                                                "This node cannot confirm that its registry is current; try another node."));
+                                                NacosException.Kind.UNAVAILABLE, result.message()));
                             }
                         });
     }

@@ -9,6 +9,7 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ReadScope;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,17 @@ record NamingGrpcHandler(
                                         instance.integer("port", 0),
                                         NacosInstanceAddress.parseCluster(instance))
                                 .keyIn(service);
-                clients.of(call).instances().deregister(call, service, named, () -> confirm(call));
+                clients.of(call)
+                        .instances()
+                        .whenKnown(
+                                call,
+                                service,
+                                List.of(ReadScope.of(named)),
+                                () ->
+                                        clients.of(call)
+                                                .instances()
+                                                .deregister(
+                                                        call, service, named, () -> confirm(call)));
             }
             default -> throw unknownType(call);
         }
@@ -86,11 +97,16 @@ record NamingGrpcHandler(
                 throw NacosException.invalid(
                         "Field 'ephemeral' is false; use PersistentInstanceRequest or HTTP for a persistent instance.");
             }
-            InstanceRegistration registration = instances.toRegistration(service, instance);
-            catalog.requireSameKind(registration);
-            registrations.add(registration);
+            registrations.add(instances.toRegistration(service, instance));
         }
-        instances.replace(call, service, registrations, () -> confirm(call));
+        instances.whenKnown(
+                call,
+                service,
+                registrations.stream().map(each -> ReadScope.of(each.key())).toList(),
+                () -> {
+                    registrations.forEach(catalog::requireSameKind);
+                    instances.replace(call, service, registrations, () -> confirm(call));
+                });
     }
 
     private void changePersistent(NacosGrpcCall call) {

@@ -5,6 +5,7 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -31,8 +32,18 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
                         NacosInstanceMapper.UNCONNECTED_HOLDER,
                         lease,
                         origin.address());
-        catalog.requireSameKind(registration);
-        registry.register(registration, origin, NamingCalls.afterChange(call, done));
+        // If the instance cannot be loaded, the registration fails too, or is provisional.
+        registry.load(
+                ReadScope.of(registration.key()),
+                _ ->
+                        call.execute(
+                                () -> {
+                                    catalog.requireSameKind(registration);
+                                    registry.register(
+                                            registration,
+                                            origin,
+                                            NamingCalls.afterChange(call, done));
+                                }));
     }
 
     /// Removes an instance. As in Nacos, the cluster need not match. Succeeds without effect for
@@ -45,7 +56,8 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
             Runnable done) {
         catalog.whenCurrent(
                 call,
-                service,
+                address.keyIn(service),
+                true,
                 () -> {
                     List<InstanceKey> keys =
                             find(service, address, false, isPersistent)

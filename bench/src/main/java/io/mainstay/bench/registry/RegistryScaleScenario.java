@@ -1,0 +1,149 @@
+package io.mainstay.bench.registry;
+
+import io.mainstay.bench.changes.ChangeLatencyRecorder;
+import io.mainstay.bench.changes.DiscoveryDriver.Change;
+import io.mainstay.bench.changes.StreamDiscoveryDriver;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Gives the same registry to clusters of several sizes, and measures the fullest and the busiest node.
+/// Each service has instances on all nodes, and a subscriber on one.
+public record RegistryScaleScenario(
+        String java, String serverClasspath, int instances, int seconds) {
+    private static final int INSTANCES_PER_SERVICE = 100;
+    private static final int LEASE_MS = 600_000;
+    private static final int SUBSCRIBERS = 1_000;
+    private static final int PUSHED_SERVICES = 4;
+    private static final String PREFIX = "SCALE-";
+
+    /// The maxima over the nodes.
+    ///
+    /// @param heartbeats per second, from clients and from other nodes
+    /// @param cpu in seconds per second, less that without heartbeats
+    private record Usage(double heapBytes, double heartbeats, double cpu, double pushMs) {}
+
+    private interface Gauge {
+        double of(int node) throws Exception;
+    }
+
+    public void run(List<Integer> sizes, Path directory) throws Exception {
+        System.out.printf(
+                "%,d instances with one heartbeat per second; logs: %s%nThe fullest or busiest node, and its ratio to the first row. Push: p99 at the last of %,d subscribers.%n",
+                instances, directory, SUBSCRIBERS);
+        System.out.printf(
+                "%5s %18s %18s %22s %9s%n",
+                "nodes", "registry heap MiB", "heartbeats/s", "heartbeat CPU, ms/s", "push ms");
+        Usage first = null;
+        for (int size : sizes) {
+            try (var load = new StreamHeartbeatLoad();
+                    var cluster =
+                            new MainstayBenchCluster(
+                                    size,
+                                    java,
+                                    serverClasspath,
+                                    Files.createTempDirectory(directory, size + "-nodes"),
+                                    "registry.max-instances=" + (instances + 10_000),
+                                    "registry.rebalance-clients=false")) {
+                awaitShards(cluster, size);
+                Usage usage = measure(cluster, load, size);
+                first = first == null ? usage : first;
+                System.out.printf(
+                        "%5d %11.1f (%.2f) %,11.0f (%.2f) %15.1f (%.2f) %9.1f%n",
+                        size,
+                        usage.heapBytes / (1 << 20),
+                        usage.heapBytes / first.heapBytes,
+                        usage.heartbeats,
+                        usage.heartbeats / first.heartbeats,
+                        usage.cpu * 1_000,
+                        usage.cpu / first.cpu,
+                        usage.pushMs);
+            }
+        }
+    }
+
+    private static void awaitShards(MainstayBenchCluster cluster, int size) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
+        while (size > 3
+                && (cluster.metric(0, "mainstay_registry_shards") < 2 * size
+                        || cluster.metric(0, "mainstay_registry_slots_moving") > 0)) {
+            if (System.nanoTime() > deadline) {
+                throw new IOException("Timed out waiting for the registry's shards");
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+        cluster.awaitBalanced();
+    }
+
+    private Usage measure(MainstayBenchCluster cluster, StreamHeartbeatLoad load, int size)
+            throws Exception {
+        int services = Math.ceilDiv(instances, INSTANCES_PER_SERVICE);
+        load.openStreams(
+                cluster.nodes().stream().map(RegistryTarget::streamPort).toList(),
+                services,
+                LEASE_MS);
+        Gauge heap = node -> ProcessUsage.liveObjectBytes(java, cluster.pid(node));
+        Gauge cpu = node -> ProcessUsage.cpuSecondsWithoutJit(cluster.pid(node));
+        Gauge heartbeats =
+                node ->
+                        cluster.metric(node, "mainstay_registry_beats_total")
+                                + cluster.metric(node, "mainstay_registry_beats_forwarded_total");
+        double[] emptyHeap = sample(size, heap);
+        for (int i = 0; i < INSTANCES_PER_SERVICE; i++) {
+            load.register(PREFIX, services, 1);
+        }
+        load.subscribe(PREFIX, services);
+        load.runPaced(seconds);
+        double heapBytes = max(since(emptyHeap, heap));
+
+        double[] heartbeatsBefore = sample(size, heartbeats);
+        double[] cpuBefore = sample(size, cpu);
+        load.runPaced(seconds);
+        double[] loadedCpu = since(cpuBefore, cpu);
+        double handled = max(since(heartbeatsBefore, heartbeats));
+        cpuBefore = sample(size, cpu);
+        load.idle(seconds);
+        double[] idleCpu = since(cpuBefore, cpu);
+        if (load.expiredLeases() + load.closedConnections() > 0) {
+            throw new IOException("Invalid run: leases expired, or streams were closed");
+        }
+        return new Usage(
+                heapBytes,
+                handled / seconds,
+                max(since(idleCpu, node -> loadedCpu[node])) / seconds,
+                pushMs(cluster.nodes().getLast()));
+    }
+
+    /// Uses several services, since the node may have a replica of some.
+    private static double pushMs(RegistryTarget node) throws Exception {
+        ChangeLatencyRecorder recorder = new ChangeLatencyRecorder();
+        for (int service = 0; service <= PUSHED_SERVICES; service++) {
+            try (var driver =
+                    new StreamDiscoveryDriver(
+                            node.streamPort(), "PUSHED-" + service, SUBSCRIBERS, 1_000)) {
+                recorder.measure(driver, 50, TimeUnit.SECONDS.toNanos(3), service > 0);
+            }
+        }
+        return recorder.last(Change.REGISTER).getValueAtPercentile(99) / 1e3;
+    }
+
+    private static double[] sample(int size, Gauge gauge) throws Exception {
+        return since(new double[size], gauge);
+    }
+
+    private static double[] since(double[] before, Gauge gauge) throws Exception {
+        double[] growth = new double[before.length];
+        for (int node = 0; node < before.length; node++) {
+            growth[node] = gauge.of(node) - before[node];
+        }
+        return growth;
+    }
+
+    private static double max(double[] values) {
+        return Arrays.stream(values).max().orElse(0);
+    }
+}

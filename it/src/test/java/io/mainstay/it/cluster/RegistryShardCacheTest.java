@@ -1,0 +1,113 @@
+package io.mainstay.it.cluster;
+
+import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
+import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
+import static io.mainstay.it.cluster.RegistryShardProbe.count;
+import static io.mainstay.it.cluster.RegistryShardProbe.fetch;
+import static io.mainstay.it.cluster.RegistryShardProbe.metric;
+import static io.mainstay.it.cluster.RegistryShardProbe.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.EurekaTestClient;
+import io.mainstay.it.nacos.NamingApi;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/// The clients of a gateway node, which has no replica of the registry.
+@Timeout(900)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class RegistryShardCacheTest {
+    private static final int SERVICES = 30;
+
+    @Test
+    void nodeCachesWhatItsClientsUseAndNeverGuesses(@TempDir Path directory) throws Exception {
+        try (var cluster =
+                TestCluster.processes(
+                        directory,
+                        3,
+                        "groups.data=2",
+                        "registry.cache-idle-ms=12000",
+                        "registry.cut-off-ms=2000",
+                        "registry.probe.enabled=false")) {
+            cluster.awaitBalanced();
+            for (int i = 0; i < SERVICES; i++) {
+                assertThat(register(cluster.node(1), "svc" + i, 1, "").status()).isEqualTo(200);
+            }
+            NodeProcess edge = cluster.join("node.roles=gateway");
+            awaitSpread(cluster, 6);
+            assertThat(edge.process().log()).doesNotContain("Added replicas");
+            listsServicesWithoutTheirInstances(edge);
+            loadsOnDemand(cluster.node(1), edge);
+            Conditions.await("an empty cache", TIMEOUT, () -> metric(edge, "held") == 0);
+            servesWhatItHasWhileCutOff(cluster, edge);
+        }
+    }
+
+    private static void listsServicesWithoutTheirInstances(NodeProcess edge) throws Exception {
+        Conditions.await(
+                "only the directory",
+                TIMEOUT,
+                () -> metric(edge, "held") == 0 && metric(edge, "instances") == SERVICES);
+        assertThat(
+                        new NamingApi(edge.nacosAddress())
+                                .ok("GET /v1/ns/service/list pageNo=1 pageSize=99"))
+                .contains("\"count\":30", "svc29");
+        assertThat(TestHttp.get(edge.httpUrl() + "/api/v1/registry/services").body())
+                .contains("SVC29", "\"instances\":1")
+                .doesNotContain("\"instances\":0");
+        assertThat(metric(edge, "held")).isZero();
+    }
+
+    private static void loadsOnDemand(NodeProcess host, NodeProcess edge) throws Exception {
+        assertThat(count(edge, "/SVC0")).isOne();
+        assertThat(fetch(edge, "/ABSENT").status()).isEqualTo(404);
+        assertThat(new NamingApi(edge.nacosAddress()).ports("svc1")).containsExactly(1);
+        assertThat(TestHttp.get(edge.httpUrl() + "/api/v1/registry/services/svc2").body())
+                .contains(NamingApi.IP);
+        // The rest of this service stays uncached.
+        assertThat(new EurekaTestClient(host.eurekaUrl()).register("SVC3", "moved", 900))
+                .isEqualTo(204);
+        assertThat(TestHttp.call("PUT", edge.eurekaUrl() + "apps/SVC3/moved", "").status())
+                .isEqualTo(200);
+        assertThat(metric(edge, "held")).isBetween(1L, 4L);
+        assertThat(TestHttp.call("DELETE", edge.eurekaUrl() + "apps/SVC3/moved", "").status())
+                .isEqualTo(200);
+        assertThat(count(edge, "")).isEqualTo(SERVICES);
+    }
+
+    private static void servesWhatItHasWhileCutOff(
+            TestCluster<NodeProcess> cluster, NodeProcess edge) throws Exception {
+        assertThat(count(edge, "/SVC4")).isOne();
+        List.of(1, 2).forEach(id -> cluster.node(id).kill());
+
+        for (String path : List.of("/SVC5", "/ABSENT", "", "/delta")) {
+            assertThat(fetch(edge, path).status()).as(path).isEqualTo(503);
+        }
+        assertThat(
+                        new NamingApi(edge.nacosAddress())
+                                .call("GET /v1/ns/instance/list serviceName=svc6")
+                                .status())
+                .isEqualTo(503);
+        Conditions.await(
+                "a provisional registration",
+                TIMEOUT,
+                () ->
+                        new EurekaTestClient(edge.eurekaUrl()).register("SVC4", "provisional", 900)
+                                == 204);
+        assertThat(count(edge, "/SVC4")).isEqualTo(2);
+
+        cluster.node(1).restart();
+        Conditions.await("the handover", TIMEOUT, () -> count(cluster.node(1), "/SVC4") == 2);
+        assertThat(count(edge, "/SVC5")).isOne();
+    }
+}
