@@ -168,7 +168,7 @@ class GatewayClusterTest {
     }
 
     /// The port opens with the first route, and each node picks a free one.
-    private static int gatewayPort(NodeProcess node) throws Exception {
+    static int gatewayPort(NodeProcess node) throws Exception {
         String overview = TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
         var address =
                 java.util.regex.Pattern.compile("\"gateway\"\\s*:\\s*\"http://127.0.0.1:(\\d+)\"")

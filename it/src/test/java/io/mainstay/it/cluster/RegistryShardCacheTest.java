@@ -9,8 +9,12 @@ import static io.mainstay.it.cluster.RegistryShardProbe.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+
 import io.mainstay.it.EurekaTestClient;
+import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.nacos.NamingApi;
+import io.mainstay.it.nacos.StockNacosClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -43,11 +48,12 @@ class RegistryShardCacheTest {
             for (int i = 0; i < SERVICES; i++) {
                 assertThat(register(cluster.node(1), "svc" + i, 1, "").status()).isEqualTo(200);
             }
-            NodeProcess edge = cluster.join("node.roles=gateway");
+            NodeProcess edge = cluster.join("node.roles=gateway", "gateway.port=0");
             awaitSpread(cluster, 6);
             assertThat(edge.process().log()).doesNotContain("Added replicas");
             listsServicesWithoutTheirInstances(edge);
             loadsOnDemand(cluster.node(1), edge);
+            routesTheFirstRequest(cluster.node(1), edge);
             Conditions.await("an empty cache", TIMEOUT, () -> metric(edge, "held") == 0);
             servesWhatItHasWhileCutOff(cluster, edge);
         }
@@ -69,6 +75,12 @@ class RegistryShardCacheTest {
     }
 
     private static void loadsOnDemand(NodeProcess host, NodeProcess edge) throws Exception {
+        // A name that fits no request to the shard must not block the others.
+        try (var nacos =
+                StockNacosClient.naming(
+                        List.of(NacosClientVersion.values()).getLast(), edge.nacosAddress())) {
+            nacos.call("deregisterInstance", "svc0", "x".repeat(1_100_000), 1);
+        }
         assertThat(count(edge, "/SVC0")).isOne();
         assertThat(fetch(edge, "/ABSENT").status()).isEqualTo(404);
         assertThat(new NamingApi(edge.nacosAddress()).ports("svc1")).containsExactly(1);
@@ -83,6 +95,43 @@ class RegistryShardCacheTest {
         assertThat(TestHttp.call("DELETE", edge.eurekaUrl() + "apps/SVC3/moved", "").status())
                 .isEqualTo(200);
         assertThat(count(edge, "")).isEqualTo(SERVICES);
+    }
+
+    private static void routesTheFirstRequest(NodeProcess host, NodeProcess edge) throws Exception {
+        HttpServer backend = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        backend.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        byte[] body = exchange.getRequestBody().readAllBytes();
+                        exchange.sendResponseHeaders(200, body.length);
+                        exchange.getResponseBody().write(body);
+                    }
+                });
+        backend.start();
+        try {
+            new NamingApi(host.nacosAddress())
+                    .ok(
+                            "POST /v1/ns/instance serviceName=echo ip=127.0.0.1 ephemeral=false port="
+                                    + backend.getAddress().getPort());
+            TestHttp.call(
+                    "PUT",
+                    edge.httpUrl() + "/api/v1/gateway/routes/echo",
+                    "{\"uri\":\"lb://echo\",\"predicates\":[\"Path=/echo\"]}");
+            Conditions.await(
+                    "the gateway's port", TIMEOUT, () -> GatewayClusterTest.gatewayPort(edge) > 1);
+            assertThat(
+                            TestHttp.call(
+                                            "POST",
+                                            "http://127.0.0.1:"
+                                                    + GatewayClusterTest.gatewayPort(edge)
+                                                    + "/echo",
+                                            "[7]")
+                                    .body())
+                    .isEqualTo("[7]");
+        } finally {
+            backend.stop(0);
+        }
     }
 
     private static void servesWhatItHasWhileCutOff(

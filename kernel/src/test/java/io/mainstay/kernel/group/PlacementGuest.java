@@ -16,6 +16,11 @@ public interface PlacementGuest {
     /// Polled once the faults have ended and the replicas are balanced, until it is empty.
     String pendingWork();
 
+    /// Whether other clients write to every group, and request groups of the factors 1 and 5.
+    default boolean hasBackgroundLoad() {
+        return true;
+    }
+
     static void run(long seed, int nodes, int chaosMs, PlacementGuest guest) {
         PlacementSimulation.run(seed, nodes, chaosMs, guest);
     }

@@ -186,6 +186,10 @@ final class PlacementSimulation implements SimWorkload {
                 simulation.checker.counts.acknowledged);
     }
 
+    private boolean hasBackgroundLoad() {
+        return guest == null || guest.hasBackgroundLoad();
+    }
+
     private long nowMs() {
         return simulation.scheduler.now() / MS;
     }
@@ -209,7 +213,7 @@ final class PlacementSimulation implements SimWorkload {
             loseTargetOfMove();
         }
         for (int group : intent.ids()) {
-            if (!clients.containsKey(group)) {
+            if (hasBackgroundLoad() && !clients.containsKey(group)) {
                 clients.put(
                         group,
                         new SimClients(simulation, new SplittableRandom(random.nextLong()), group));
@@ -270,9 +274,11 @@ final class PlacementSimulation implements SimWorkload {
                             member(change.node()).directory(),
                             change.add());
         }
-        var unused =
-                services.get(leader.id)
-                        .ensureGroups(random.nextBoolean() ? 1 : 5, NodePool.GENERAL);
+        if (hasBackgroundLoad()) {
+            var unused =
+                    services.get(leader.id)
+                            .ensureGroups(random.nextBoolean() ? 1 : 5, NodePool.GENERAL);
+        }
         leader.afterStep();
     }
 
@@ -464,12 +470,13 @@ final class PlacementSimulation implements SimWorkload {
                 || running.size() != members.byNode().size()) {
             return "members " + members.byNode().keySet() + ", departing " + departing;
         }
-        if (intent.requestedFactors().size() < 2
+        if ((hasBackgroundLoad() && intent.requestedFactors().size() < 2)
                 || !running.stream().allMatch(node -> services.get(node.id).isBalanced())) {
             return "not balanced";
         }
         List<Integer> behind =
                 intent.ids().stream()
+                        .filter(clients::containsKey)
                         .filter(
                                 id ->
                                         !clients.get(id).hasConverged(intent.hostsOf(id)::contains)

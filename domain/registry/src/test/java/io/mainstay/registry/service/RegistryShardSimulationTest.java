@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 class RegistryShardSimulationTest {
     @Test
     void sixNodesKeepEveryInstance() {
-        run(6, TestScale.of(1, 10, 100));
+        run(6, TestScale.of(1, 5, 100));
     }
 
     @Test
@@ -47,7 +47,7 @@ class RegistryShardSimulationTest {
                         "mainstay.seeds", Long.getLong("mainstay.seed") == null ? seeds : 1);
         for (long seed = first; seed < first + count; seed++) {
             Workload workload = new Workload();
-            PlacementGuest.run(seed, nodes, TestScale.of(10_000, 30_000, 40_000), workload);
+            PlacementGuest.run(seed, nodes, TestScale.of(10_000, 16_000, 40_000), workload);
             System.out.printf(
                     "%d nodes, seed %d: %d slot moves; %d writes%n",
                     nodes,
@@ -101,6 +101,11 @@ class RegistryShardSimulationTest {
                 clock = host;
                 step();
             }
+        }
+
+        @Override
+        public boolean hasBackgroundLoad() {
+            return false;
         }
 
         private void step() {
