@@ -63,7 +63,7 @@ final class FeedSession {
         watchesBySlot.keySet().removeIf(filter.negate());
     }
 
-    /// Notes a change, and returns whether the node must be told to pull.
+    /// Notes a change, and returns whether the node must be notified.
     ///
     /// @param instance null if only the service's settings have changed
     boolean onChange(int slot, ServiceName name, @Nullable InstanceKey instance) {

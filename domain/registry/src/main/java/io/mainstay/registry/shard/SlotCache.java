@@ -152,7 +152,7 @@ final class SlotCache {
                 : ServiceInstancesView.empty(name, slot.revision);
     }
 
-    /// Passes on what a local replica has published for the slots that are attached to it.
+    /// Forwards what a local replica has published for the slots that are attached to it.
     void apply(RegistryMachine machine, AppliedChanges applied) {
         List<CachedSlot> attached = attachedTo(machine);
         attached.forEach(slot -> slot.settings = machine.settings());
