@@ -40,6 +40,9 @@ final class JwtVerifier {
     private static final Pattern COMPACT =
             Pattern.compile("[\\w-]++={0,2}\\.[\\w-]++={0,2}\\.[\\w-]++={0,2}");
 
+    static final JwtResult HEADER_REJECTED =
+            new Rejected("The token's signature algorithm or critical header is not accepted");
+
     static final JwtVerifier WITHOUT_KEYS = new JwtVerifier(List.of());
 
     private final List<SigningKey> keys;
@@ -84,12 +87,21 @@ final class JwtVerifier {
 
     /// @param nowMs the current Unix time
     JwtResult verify(String token, JwtRequirements required, long nowMs) {
+        return parseAndCheck(token, parsed -> verify(parsed, required, nowMs));
+    }
+
+    /// Verifies a parsed token.
+    interface TokenCheck {
+        JwtResult apply(SignedJWT token) throws ParseException, JOSEException;
+    }
+
+    static JwtResult parseAndCheck(String token, TokenCheck check) {
         if (token.length() > MAX_TOKEN_CHARS || !COMPACT.matcher(token).matches()) {
             return new Rejected("The token is not a signed JWT");
         }
         try {
-            return verify(SignedJWT.parse(token), required, nowMs);
-        } catch (ParseException | RuntimeException malformed) {
+            return check.apply(SignedJWT.parse(token));
+        } catch (ParseException | JOSEException | RuntimeException malformed) {
             // Nimbus reports some malformed headers with unchecked exceptions.
             return new Rejected("The token is malformed");
         }
@@ -99,13 +111,8 @@ final class JwtVerifier {
             throws ParseException {
         JWSHeader header = token.getHeader();
         JWSAlgorithm algorithm = header.getAlgorithm();
-        if (!JWSAlgorithm.Family.SIGNATURE.contains(algorithm)
-                || !(required.algorithms().isEmpty()
-                        || required.algorithms().contains(algorithm.getName()))
-                || header.getCriticalParams() != null
-                || !header.isBase64URLEncodePayload()) {
-            return new Rejected(
-                    "The token's signature algorithm or critical header is not accepted");
+        if (!isAccepted(header, JWSAlgorithm.Family.SIGNATURE, required)) {
+            return HEADER_REJECTED;
         }
         String id = Objects.requireNonNullElse(header.getKeyID(), "");
         List<SigningKey> named =
@@ -113,7 +120,7 @@ final class JwtVerifier {
         List<SigningKey> candidates =
                 named.stream().filter(key -> key.algorithms().contains(algorithm)).toList();
         if (candidates.stream().anyMatch(key -> key.hasSigned(token))) {
-            return verifyClaims(token, required, nowMs);
+            return verifyClaims(token, required, true, nowMs);
         }
         if (id.isEmpty() || named.isEmpty()) {
             return new UnknownKey();
@@ -124,7 +131,17 @@ final class JwtVerifier {
                         : "The token's signature is invalid");
     }
 
-    private static JwtResult verifyClaims(SignedJWT token, JwtRequirements required, long nowMs)
+    static boolean isAccepted(
+            JWSHeader header, Set<JWSAlgorithm> family, JwtRequirements required) {
+        return family.contains(header.getAlgorithm())
+                && (required.algorithms().isEmpty()
+                        || required.algorithms().contains(header.getAlgorithm().getName()))
+                && header.getCriticalParams() == null
+                && header.isBase64URLEncodePayload();
+    }
+
+    static JwtResult verifyClaims(
+            SignedJWT token, JwtRequirements required, boolean requiresExpiry, long nowMs)
             throws ParseException {
         // Nimbus would reject a token for the type of a claim that is not checked, such as `jti`.
         Map<String, Object> checked =
@@ -132,7 +149,8 @@ final class JwtVerifier {
         checked.keySet().retainAll(Set.of("exp", "nbf", "iss", "aud"));
         JWTClaimsSet claims = JWTClaimsSet.parse(checked);
         if (claims.getExpirationTime() == null
-                || claims.getExpirationTime().getTime() <= nowMs - MAX_CLOCK_SKEW_MS) {
+                ? requiresExpiry
+                : claims.getExpirationTime().getTime() <= nowMs - MAX_CLOCK_SKEW_MS) {
             return new Rejected("The token has expired");
         }
         if (claims.getNotBeforeTime() != null
