@@ -16,6 +16,8 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-lua</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
     <!-- Stores responses for the deduplication of retried requests. -->
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId></dependency>

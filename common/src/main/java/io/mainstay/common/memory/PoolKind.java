@@ -117,6 +117,11 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Bodies above 16 KiB that the gateway buffers; four times their size if it edits them"),
+    GATEWAY_FILTERS(
+            "gateway-filters",
+            Branch.BUFFERS,
+            8,
+            "Gateway scripts that wait for a lookup, and pending `ForwardAuth` requests"),
     GRPC("grpc", Branch.BUFFERS, 8, "gRPC calls of connections that have logged in"),
     GRPC_ANONYMOUS("grpc-anonymous", Branch.BUFFERS, 16, "All other gRPC calls"),
 
@@ -128,6 +133,7 @@ public enum PoolKind {
     QUEUE_CACHE("queue-cache", Branch.CACHES, 16, "Index blocks and read-ahead of queues"),
     STREAM_CACHE("stream-cache", Branch.CACHES, 8, "Read-ahead of topics consumed as streams"),
     GATEWAY_CACHE("gateway-cache", Branch.CACHES, 4, "Responses of `LocalResponseCache`"),
+    GATEWAY_AUTH_CACHE("gateway-auth-cache", Branch.CACHES, 16, "Admissions of `ForwardAuth`"),
     NACOS_LISTS("nacos-lists", Branch.CACHES, 8, "Instance lists in the format of Nacos"),
     NACOS_DOCUMENTS(
             "nacos-documents",

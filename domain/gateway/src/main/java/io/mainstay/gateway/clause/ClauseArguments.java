@@ -175,6 +175,15 @@ public final class ClauseArguments {
                 : QuantityParser.durationMs(clause + "'s " + name, value);
     }
 
+    public long durationMs(String name, long defaultValue, long minMs, long maxMs)
+            throws BadClauseException {
+        long value = durationMs(name, defaultValue);
+        if (value < minMs || value > maxMs) {
+            throw invalid(name, text(name, ""), minMs + "ms to " + maxMs / 1_000 + "s");
+        }
+        return value;
+    }
+
     /// Returns a size in bytes. Accepts `5MB`, `500KB` or a plain number.
     public long bytes(String name, long defaultValue) throws BadClauseException {
         String value = text(name);

@@ -2,6 +2,7 @@ package io.mainstay.gateway.file;
 
 import io.mainstay.gateway.file.RouteFileReader.Diagnostic;
 import io.mainstay.gateway.plan.Clause;
+import io.mainstay.gateway.script.GatewayScript;
 
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -61,6 +62,10 @@ final class FileDiagnostics {
     /// Records the line of a route or clause, and returns that route or clause.
     <T> T recordLine(int line, T part) {
         count(part instanceof Clause clause ? Math.max(1, clause.args().size() / 2) : 2);
+        if (part instanceof Clause clause) {
+            // Validation compiles the scripts. A value stands for about 1 KiB of heap.
+            count(GatewayScript.compiledBytes(clause) >> 10);
+        }
         lines.put(part, line);
         return part;
     }

@@ -8,6 +8,7 @@ import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.RouterBuilder;
+import io.mainstay.gateway.script.GatewayScript;
 
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,14 @@ final class FilterValidator {
 
     /// Filters of which a route runs only one instance.
     private static final Set<String> ONE_PER_ROUTE =
-            Set.of("CircuitBreaker", "Retry", "LocalResponseCache", "Hedge", "Compress", "Mirror");
+            Set.of(
+                    "CircuitBreaker",
+                    "Retry",
+                    "LocalResponseCache",
+                    "Hedge",
+                    "Compress",
+                    "Mirror",
+                    "StaticFiles");
 
     /// Arguments that affect neither routing nor access.
     private static final Set<String> WITHOUT_EFFECT =
@@ -101,7 +109,11 @@ final class FilterValidator {
     /// Rejects a filter that needs the caller before the route's first authenticating filter.
     private void checkOrder(RouteDefinition route, List<Clause> filters) {
         Clause guard =
-                filters.stream().filter(FilterFactory::authenticates).findFirst().orElse(null);
+                filters.stream()
+                        .filter(FilterFactory::authenticates)
+                        .findFirst()
+                        .or(() -> filters.stream().filter(FilterFactory::isCustomGuard).findFirst())
+                        .orElse(null);
         if (guard == null || RouterBuilder.needsToken(settings, route)) {
             return;
         }
@@ -118,6 +130,9 @@ final class FilterValidator {
     }
 
     private static boolean needsCaller(Clause filter) {
+        if (FilterFactory.isCustomGuard(filter) || GatewayScript.isScript(filter)) {
+            return false;
+        }
         return FilterFactory.isGuard(filter)
                 || filter.name().equals("IdempotencyKey")
                 || filter.args().values().stream()
@@ -134,7 +149,8 @@ final class FilterValidator {
             return;
         }
         for (Clause filter : route.filters()) {
-            if (filter.name().contains("ResponseBody") && diagnostics.line(filter) > 0) {
+            if ((filter.name().contains("ResponseBody") || filter.name().equals("ResponseScript"))
+                    && diagnostics.line(filter) > 0) {
                 diagnostics.problem(
                         diagnostics.line(filter),
                         "route '%s': %s has no effect on a route to forward:. Put it on the route that the request is forwarded to"

@@ -54,7 +54,15 @@ final class PlanMerger {
         }
         int line = diagnostics.line(added.getFirst());
         for (Clause old : current) {
-            if (added.stream().anyMatch(filter -> filter.name().equals(old.name()))) {
+            // Two scripts have the same name, but one does not repeat the check of the other.
+            boolean isCustom = FilterFactory.isCustomGuard(old);
+            if (count(added, old.name()) >= (isCustom ? count(current, old.name()) : 1)) {
+                if (isCustom && !added.contains(old)) {
+                    diagnostics.note(
+                            line,
+                            "these default filters replace the current %s, and with it its access check"
+                                    .formatted(old.name()));
+                }
                 continue;
             }
             if (FilterFactory.isGuard(old)) {
@@ -70,6 +78,10 @@ final class PlanMerger {
             }
         }
         return added;
+    }
+
+    private static long count(List<Clause> filters, String name) {
+        return filters.stream().filter(filter -> filter.name().equals(name)).count();
     }
 
     /// Merges settings. A setting replaces its other spellings, and a list replaces the whole

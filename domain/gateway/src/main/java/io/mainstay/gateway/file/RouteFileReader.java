@@ -192,6 +192,9 @@ public final class RouteFileReader {
     private static void validate(RoutePlan plan, FileDiagnostics diagnostics) {
         RouterBuilder.Result built = RouterBuilder.check(plan);
         if (built.router() != null) {
+            if (diagnostics.problems().isEmpty()) {
+                MissingCodeReporter.report(built.router(), diagnostics);
+            }
             for (Route route : built.router().routes()) {
                 String retryWarning = WorstCaseLatency.truncatedRetriesWarning(route);
                 if (!retryWarning.isEmpty() && diagnostics.line(route.definition()) > 0) {

@@ -40,7 +40,7 @@ public final class CacheKey {
     public void addRoute(FilterContext context, TargetUrl target) {
         filteredHeaders = context.request().fields().copy();
         address.append('\n').append(target).append(' ').append(context.request().target());
-        callers.append('\n').append(context.caller().name());
+        callers.append('\n').append(context.caller().name()).append(context.cacheVariant());
     }
 
     /// Returns the part of the key that does not depend on the caller or on `Vary`.

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.filter;
 
+import io.mainstay.common.Check;
 import io.mainstay.gateway.caller.Caller;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
@@ -36,6 +37,9 @@ public final class FilterContext {
     private @Nullable CacheKey cacheKey;
     private @Nullable RouteFilter firstLimiter;
     private @Nullable Map<String, Integer> counters;
+    private @Nullable FilterLookups lookups;
+    private @Nullable List<InstanceSelection> selections;
+    private @Nullable String cacheVariant;
 
     public FilterContext(
             GatewayRequest request,
@@ -141,6 +145,36 @@ public final class FilterContext {
         return routeId + '\n' + kind + '\n' + counters.merge(kind, 1, Integer::sum) + '\n';
     }
 
+    FilterLookups lookups() {
+        return Check.present(lookups, "A custom filter has no lookups");
+    }
+
+    /// Must be called before a [CustomFilter] runs.
+    public void lookups(FilterLookups value) {
+        lookups = value;
+    }
+
+    /// Returns the selections in filter order, or `null` if any instance may serve the request.
+    public @Nullable List<InstanceSelection> selections() {
+        return selections;
+    }
+
+    void addSelection(InstanceSelection selection) {
+        if (selections == null) {
+            selections = new ArrayList<>(2);
+        }
+        selections.add(selection);
+    }
+
+    /// Adds a value that the response may depend on, such as a user's id, to the [CacheKey].
+    void addCacheVariant(String value) {
+        cacheVariant = cacheVariant() + '\n' + value.length() + ':' + value;
+    }
+
+    String cacheVariant() {
+        return cacheVariant == null ? "" : cacheVariant;
+    }
+
     public RequestBodyAccess body() {
         return body;
     }
@@ -217,6 +251,10 @@ public final class FilterContext {
 
     @Nullable Object state(RouteFilter filter) {
         return filterState == null ? null : filterState.get(filter);
+    }
+
+    @Nullable Object takeState(RouteFilter filter) {
+        return filterState == null ? null : filterState.remove(filter);
     }
 
     void setTextState(RouteFilter filter, String text) {

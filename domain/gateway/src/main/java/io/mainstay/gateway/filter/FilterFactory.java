@@ -24,6 +24,7 @@ public final class FilterFactory {
                     "Compress",
                     "DedupeResponseHeader",
                     "FallbackHeaders",
+                    "ForwardAuth",
                     "Hedge",
                     "IdempotencyKey",
                     "LocalResponseCache",
@@ -43,6 +44,7 @@ public final class FilterFactory {
                     "RequestHeaderSize",
                     "RequestHeaderToRequestUri",
                     "RequestRateLimiter",
+                    "RequestScript",
                     "RequestSize",
                     "RequireClaim",
                     "RequireClient",
@@ -50,6 +52,7 @@ public final class FilterFactory {
                     "RequireScope",
                     "RequireToken",
                     "Respond",
+                    "ResponseScript",
                     "Retry",
                     "RewriteLocationResponseHeader",
                     "RewritePath",
@@ -60,6 +63,7 @@ public final class FilterFactory {
                     "RewriteResponseHeader",
                     "SaveSession",
                     "SecureHeaders",
+                    "SelectInstances",
                     "SetPath",
                     "SetRequestBodyField",
                     "SetRequestHeader",
@@ -68,6 +72,7 @@ public final class FilterFactory {
                     "SetResponseBodyField",
                     "SetResponseHeader",
                     "SetStatus",
+                    "StaticFiles",
                     "StripPrefix");
 
     /// Joined once, because a file may have thousands of unknown filters.
@@ -86,12 +91,18 @@ public final class FilterFactory {
 
     /// Returns whether the filter is a guard, that is, an authentication or authorization filter.
     public static boolean isGuard(Clause clause) {
-        return clause.name().startsWith("Require");
+        return clause.name().startsWith("Require") || isCustomGuard(clause);
+    }
+
+    /// Returns whether the filter lets an operator's own logic admit, change or respond to a request.
+    public static boolean isCustomGuard(Clause clause) {
+        return clause.name().equals("ForwardAuth") || clause.name().equals("RequestScript");
     }
 
     /// Whether a filter may serve a response in place of the service, other than a rejection.
     public static boolean responds(Clause clause) {
-        return List.of("Respond", "RedirectTo", "IdempotencyKey").contains(clause.name());
+        return List.of("Respond", "RedirectTo", "IdempotencyKey").contains(clause.name())
+                || isCustomGuard(clause);
     }
 
     /// Returns whether the filter runs after all other request filters, regardless of its declared
@@ -101,6 +112,8 @@ public final class FilterFactory {
                 || clause.name().equals("RequestHeaderToRequestUri");
     }
 
+    /// Creates any filter other than the [OwnedFilters].
+    ///
     /// @param settings all settings of the plan
     public static RouteFilter of(Clause clause, String routeId, PlanSettings settings)
             throws BadClauseException {
@@ -162,7 +175,11 @@ public final class FilterFactory {
         }
         if (filter == null) {
             throw new BadClauseException(
-                    "unknown filter '" + clause.name() + "', allowed: " + ALLOWED);
+                    "unknown filter '"
+                            + clause.name()
+                            + "', allowed: "
+                            + ALLOWED
+                            + ". Replace a filter in Java with RequestScript, ResponseScript or ForwardAuth");
         }
         return filter;
     }

@@ -25,6 +25,7 @@ import java.util.function.Function;
 ///     instances
 /// @param zoneFirst whether instances in the gateway's own zone are preferred
 /// @param servers static addresses that replace the registry's instances; usually empty
+/// @param selections narrow the instances for one request; empty in a route's own policy
 public record LoadBalancingPolicy(
         Kind kind,
         @Nullable Function<GatewayRequest, @Nullable String> key,
@@ -32,7 +33,8 @@ public record LoadBalancingPolicy(
         SortedMap<String, String> requiredLabels,
         long slowStartMs,
         boolean zoneFirst,
-        List<TargetUrl> servers) {
+        List<TargetUrl> servers,
+        List<InstanceSelection> selections) {
 
     /// The metadata key of [#servers].
     public static final String SERVERS = "list-of-servers";
@@ -40,15 +42,7 @@ public record LoadBalancingPolicy(
     private static final String DEFAULT = InstanceKey.DEFAULT_NAMESPACE;
 
     /// The default policy: weighted round-robin.
-    public static final LoadBalancingPolicy ROUND_ROBIN =
-            new LoadBalancingPolicy(
-                    Kind.ROUND_ROBIN,
-                    null,
-                    DEFAULT,
-                    Collections.emptySortedMap(),
-                    0,
-                    false,
-                    List.of());
+    public static final LoadBalancingPolicy ROUND_ROBIN = roundRobinIn(DEFAULT);
 
     private static final String ALLOWED =
             "turns, least-requests, hash:KEY with KEY one of " + KeyResolverFactory.ALLOWED;
@@ -85,7 +79,25 @@ public record LoadBalancingPolicy(
                 requiredLabels(metadata.text("instances", "")),
                 metadata.durationMs("slow-start", 0),
                 metadata.flag("zone-first", false),
-                servers(metadata));
+                servers(metadata),
+                List.of());
+    }
+
+    public static LoadBalancingPolicy roundRobinIn(String namespace) {
+        return new LoadBalancingPolicy(
+                Kind.ROUND_ROBIN,
+                null,
+                namespace,
+                Collections.emptySortedMap(),
+                0,
+                false,
+                List.of(),
+                List.of());
+    }
+
+    public LoadBalancingPolicy withSelections(List<InstanceSelection> selected) {
+        return new LoadBalancingPolicy(
+                kind, key, namespace, requiredLabels, slowStartMs, zoneFirst, servers, selected);
     }
 
     static List<TargetUrl> servers(PlanSettings metadata) throws BadClauseException {

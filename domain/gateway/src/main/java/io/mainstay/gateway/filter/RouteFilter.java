@@ -16,5 +16,7 @@ public interface RouteFilter {
     }
 
     /// Modifies the service's response. Filters are invoked in reverse order.
+    ///
+    /// @throws ResponseReplacedException to send another response instead
     default void after(FilterContext context, GatewayResponse response) {}
 }

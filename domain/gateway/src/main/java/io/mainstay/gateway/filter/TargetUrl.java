@@ -35,6 +35,9 @@ public record TargetUrl(
                 case "lb" -> parseNetworkUrl("lb", uri, rest, operatorDefined);
                 case "forward" ->
                         new TargetUrl("forward", "", -1, forwardPath(uri, rest), operatorDefined);
+                case "graylb" ->
+                        throw new BadClauseException(
+                                "grayLb:// refers to a load balancer in Java: use lb:// with the filter SelectInstances");
                 case "no" -> new TargetUrl("no", "", -1, "", operatorDefined);
                 default -> throw invalid(text);
             };

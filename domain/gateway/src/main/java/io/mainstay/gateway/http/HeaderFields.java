@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /// The headers of one HTTP message, in order.
@@ -21,6 +23,19 @@ import java.util.function.BiConsumer;
 /// Not thread-safe. The caller must validate a name and value before adding them: see
 /// [#isValidName] and [#isValidValue].
 public final class HeaderFields {
+
+    private static final Set<String> RESERVED =
+            Set.of(
+                    "connection",
+                    "content-length",
+                    "expect",
+                    "host",
+                    "keep-alive",
+                    "proxy-connection",
+                    "te",
+                    "trailer",
+                    "transfer-encoding",
+                    "upgrade");
 
     private static final int STRIDE = 4;
     private static final int INITIAL_CAPACITY = 16;
@@ -255,6 +270,12 @@ public final class HeaderFields {
             }
         }
         return !text.isEmpty();
+    }
+
+    /// Returns whether custom logic may set or remove a header. It may not change those that address
+    /// or frame a message, or the receiver would find another end of it than the gateway.
+    public static boolean isEditable(String name) {
+        return isValidName(name) && !RESERVED.contains(name.toLowerCase(Locale.ROOT));
     }
 
     public static boolean isTokenChar(int c) {

@@ -9,6 +9,7 @@ import io.mainstay.gateway.filter.RequestSize;
 import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.StaticFilesFilter;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -34,6 +35,8 @@ import java.util.List;
 /// @param retryPercent the percentage of requests that may be retried; 0 for no limit
 /// @param hedge defines when a request is also sent to a second instance; `null` for never
 /// @param cors the route's CORS policy; `null` if [GlobalCors] applies
+/// @param files the files that replace the service; usually `null`
+/// @param hasCustomFilter whether a filter needs lookups
 public record Route(
         RouteDefinition definition,
         TargetUrl uri,
@@ -55,10 +58,40 @@ public record Route(
         RoutePriority priority,
         @Nullable HedgeFilter hedge,
         @Nullable CorsPolicy cors,
+        @Nullable StaticFilesFilter files,
+        boolean hasCustomFilter,
         RouteMetrics metrics) {
 
     public String id() {
         return definition.id();
+    }
+
+    /// Returns the route for a filter's own request, which has none of this route's policies.
+    public Route forSubrequest(TargetUrl target, String namespace, int connectMs) {
+        return new Route(
+                definition,
+                target,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                null,
+                LoadBalancingPolicy.roundRobinIn(namespace),
+                "",
+                false,
+                connectMs,
+                0,
+                0,
+                0,
+                priority,
+                null,
+                null,
+                null,
+                false,
+                metrics);
     }
 
     public static <T> @Nullable T find(List<RouteFilter> filters, Class<T> type) {

@@ -2,6 +2,7 @@ package io.mainstay.gateway.route;
 
 import io.mainstay.gateway.caller.Caller;
 import io.mainstay.gateway.filter.BulkheadRegistry;
+import io.mainstay.gateway.filter.CustomFilter;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.FilterServices;
@@ -9,11 +10,13 @@ import io.mainstay.gateway.filter.IdempotencyStore;
 import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.RequestBodyAccess;
 import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.StaticFilesFilter;
 import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
+import io.mainstay.gateway.script.GatewayScript;
 import io.mainstay.gateway.token.TokenVerdict;
 import io.mainstay.platform.Clock;
 
@@ -127,14 +130,18 @@ public record RouteExplanation(
             clauses.add("RequireToken");
         }
         RouterBuilder.filterOrder(router.plan(), route.definition())
-                .forEach(clause -> clauses.add(clause.text()));
+                .forEach(clause -> clauses.add(describe(clause)));
         List<FilterStep> steps = new ArrayList<>();
         int earlyStatus = 0;
         for (int i = 0; i < route.filters().size() && earlyStatus == 0; i++) {
             RouteFilter filter = route.filters().get(i);
             List<String> before = lines(request);
-            DirectResponse response = filter.before(context);
+            DirectResponse response =
+                    filter instanceof CustomFilter ? null : filter.before(context);
             List<String> changes = diff(before, lines(request));
+            if (filter instanceof CustomFilter || filter instanceof StaticFilesFilter) {
+                changes.add("is not evaluated in a dry run");
+            }
             if (response != null) {
                 earlyStatus = response.status();
                 changes.add("responds with " + earlyStatus);
@@ -155,6 +162,11 @@ public record RouteExplanation(
                 respondsDirectly ? "" : context.target() == null ? to + request.target() : to);
     }
 
+    /// Omits a script's arguments: every namespace sees the default filters here, but not their keys.
+    private static String describe(Clause filter) {
+        return GatewayScript.isScript(filter) ? filter.name() : filter.text();
+    }
+
     /// Runs the filters on a sample response in reverse order, and returns the resulting status.
     private static int applyResponseFilters(
             Route route, FilterContext context, List<FilterStep> steps) {
@@ -163,7 +175,9 @@ public record RouteExplanation(
         context.extraResponseHeaders().forEach(response.fields()::add);
         for (int i = steps.size() - 1; i >= 0; i--) {
             List<String> before = lines(response);
-            route.filters().get(i).after(context, response);
+            if (!(route.filters().get(i) instanceof CustomFilter)) {
+                route.filters().get(i).after(context, response);
+            }
             steps.get(i).responseChanges().addAll(diff(before, lines(response)));
         }
         return response.status();

@@ -176,20 +176,33 @@ public final class Router {
         if (path == null) {
             return null;
         }
-        GatewayRequest fallbackRequest =
-                new GatewayRequest(
-                        "GET",
-                        path,
-                        null,
-                        new HeaderFields(),
-                        new InetSocketAddress(0),
-                        false,
-                        0,
-                        0);
-        Route fallbackRoute = route(fallbackRequest);
+        Route fallbackRoute = route(requestFor(path));
         return fallbackRoute == null
                 ? null
                 : Route.find(fallbackRoute.filters(), StaticResponseFilter.class);
+    }
+
+    /// Returns whether a declared route other than `source` accepts a path, whatever its other
+    /// predicates require.
+    public boolean hasRouteFor(String path, Route source) {
+        GatewayRequest request = requestFor(path);
+        return routes.stream()
+                .anyMatch(route -> !route.id().equals(source.id()) && matchesPath(route, request));
+    }
+
+    private static boolean matchesPath(Route route, GatewayRequest request) {
+        for (int i = 0; i < route.predicates().size(); i++) {
+            if (route.definition().predicates().get(i).name().equals("Path")
+                    && !route.predicates().get(i).test(request)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static GatewayRequest requestFor(String path) {
+        return new GatewayRequest(
+                "GET", path, null, new HeaderFields(), new InetSocketAddress(0), false, 0, 0);
     }
 
     private static boolean matches(Route route, GatewayRequest request) {

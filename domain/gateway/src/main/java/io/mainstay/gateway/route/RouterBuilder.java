@@ -6,15 +6,18 @@ import io.mainstay.gateway.clause.QuantityParser;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CompressFilter;
+import io.mainstay.gateway.filter.CustomFilter;
 import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.LegacyRouteSanitizer;
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
+import io.mainstay.gateway.filter.OwnedFilters;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.filter.RequestSize;
 import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.StaticFilesFilter;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.filter.TokenFilter;
 import io.mainstay.gateway.match.AntPathPredicate;
@@ -29,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -46,6 +51,10 @@ public final class RouterBuilder {
     private final Function<String, RouteMetrics> metrics;
     private final WeightGroups weights = new WeightGroups();
     private final List<RoutePlanError> problems = new ArrayList<>();
+
+    /// The default filters that all routes share, so that a script is compiled once.
+    private final Map<Clause, RouteFilter> sharedFilters = new IdentityHashMap<>();
+
     private @Nullable TokenFilter token;
     private RoutePriority.LoadShedding shedding = new RoutePriority.LoadShedding(0, null);
     private long connectMs = DEFAULT_CONNECT_TIMEOUT_MS;
@@ -102,7 +111,10 @@ public final class RouterBuilder {
             addProblem(plan, "", error);
         }
         for (Clause filter : plan.defaultFilters()) {
-            filter(filter, "");
+            RouteFilter built = filter(filter, null);
+            if (built != null && OwnedFilters.includes(filter)) {
+                sharedFilters.put(filter, built);
+            }
         }
         boolean valid = problems.isEmpty();
         Set<String> ids = new HashSet<>();
@@ -226,6 +238,8 @@ public final class RouterBuilder {
                         priority,
                         Route.find(filters, HedgeFilter.class),
                         routeCors,
+                        Route.find(filters, StaticFilesFilter.class),
+                        Route.find(filters, CustomFilter.class) != null,
                         metrics.apply(id));
         WorstCaseLatency attempts = WorstCaseLatency.of(route, 0);
         if (total > 0 && attempts.ms() > total) {
@@ -293,7 +307,10 @@ public final class RouterBuilder {
             filters.add(token);
         }
         for (Clause clause : filterOrder(plan, definition)) {
-            RouteFilter filter = filter(clause, definition.id());
+            RouteFilter filter =
+                    sharedFilters.containsKey(clause)
+                            ? sharedFilters.get(clause)
+                            : filter(clause, definition);
             if (filter != null) {
                 filters.add(filter);
             }
@@ -339,7 +356,9 @@ public final class RouterBuilder {
     /// changes the credentials that a default filter has yet to read.
     private static int earlyFilters(List<Clause> guarded, List<Clause> routeCors) {
         int authenticated = guarded.size() - 1;
-        while (authenticated > 0 && !FilterFactory.authenticates(guarded.get(authenticated))) {
+        while (authenticated > 0
+                && !FilterFactory.authenticates(guarded.get(authenticated))
+                && !FilterFactory.isCustomGuard(guarded.get(authenticated))) {
             authenticated--;
         }
         int early = 0;
@@ -354,9 +373,13 @@ public final class RouterBuilder {
         return early;
     }
 
-    private @Nullable RouteFilter filter(Clause clause, String routeId) {
+    /// @param route `null` for a default filter
+    private @Nullable RouteFilter filter(Clause clause, @Nullable RouteDefinition route) {
+        String routeId = route == null ? "" : route.id();
         try {
-            return FilterFactory.of(clause, routeId, settings);
+            return OwnedFilters.includes(clause)
+                    ? OwnedFilters.of(clause, route, settings)
+                    : FilterFactory.of(clause, routeId, settings);
         } catch (BadClauseException error) {
             addProblem(clause, routeId, error);
             return null;

@@ -6,6 +6,7 @@ import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.RouteNamespaces;
+import io.mainstay.gateway.script.GatewayScript;
 
 import java.util.Collections;
 import java.util.HashSet;
@@ -72,12 +73,19 @@ final class PlanAdmission {
 
     private static long builtBytes(RoutePlan plan) {
         return plan.routes().stream().mapToLong(PlanAdmission::builtBytes).sum()
-                + BUILT_DEFAULT_FILTER_BYTES * plan.routes().size() * plan.defaultFilters().size();
+                + BUILT_DEFAULT_FILTER_BYTES * plan.routes().size() * plan.defaultFilters().size()
+                + scriptBytes(plan.defaultFilters());
     }
 
     private static long builtBytes(RouteDefinition route) {
         int clauses = route.predicates().size() + route.filters().size();
-        return BUILT_ROUTE_BYTES + Math.max(0, clauses - 1) * BUILT_CLAUSE_BYTES;
+        return BUILT_ROUTE_BYTES
+                + Math.max(0, clauses - 1) * BUILT_CLAUSE_BYTES
+                + scriptBytes(route.filters());
+    }
+
+    private static long scriptBytes(List<Clause> filters) {
+        return 2 * filters.stream().mapToLong(GatewayScript::compiledBytes).sum();
     }
 
     /// Versions share the routes that did not change between them.

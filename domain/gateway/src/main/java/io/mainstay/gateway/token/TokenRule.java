@@ -14,7 +14,8 @@ public record TokenRule(
         String issuer,
         List<String> audiences,
         List<String> algorithms,
-        List<String> scopes) {
+        List<String> scopes)
+        implements JwtRule {
 
     public TokenRule {
         audiences = List.copyOf(audiences);

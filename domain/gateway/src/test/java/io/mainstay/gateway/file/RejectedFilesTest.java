@@ -76,7 +76,7 @@ class RejectedFilesTest {
                                 """,
                         Map.of());
         assertThat(reading.problems()).isEmpty();
-        assertThat(reading.notes()).hasSize(2);
+        assertThat(reading.notes()).filteredOn(note -> note.line() > 0).hasSize(2);
     }
 
     @Test

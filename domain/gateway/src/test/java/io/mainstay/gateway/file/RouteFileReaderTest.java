@@ -109,6 +109,7 @@ class RouteFileReaderTest {
                         """);
         assertThat(reading.problems()).isEmpty();
         assertThat(reading.notes())
+                .filteredOn(note -> note.line() > 0)
                 .extracting(one -> one.format("gw.yml"))
                 .containsExactly(
                         "gw.yml:5: route 'a': the circuit breaker's time limit is 3000 ms, but the attempts can take 6000 ms: 3 x (1000 ms to connect + 1000 ms for the response)");

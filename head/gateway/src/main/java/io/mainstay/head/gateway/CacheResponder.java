@@ -4,6 +4,7 @@ import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CacheKey;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.ResponseBodyFilter;
+import io.mainstay.gateway.filter.ResponseReplacedException;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.gateway.ResponseBodyEditor.UnreadableBodyException;
@@ -75,6 +76,8 @@ final class CacheResponder {
         try (ResponseFilterChain chain = new ResponseFilterChain(writer, resources, route, call)) {
             chain.applyFilters(response);
             chain.writeFull(response, body);
+        } catch (ResponseReplacedException e) {
+            writer.writeLocal(e.replacement());
         }
         return true;
     }

@@ -22,6 +22,7 @@ import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.ServiceRegistry;
 
@@ -64,6 +65,7 @@ final class GatewayHead implements Head {
                 new UpstreamTlsContextCache(
                         file(context, GatewayHeadFactory.SERVICE_CA),
                         file(context, GatewayHeadFactory.SERVICE_CERTIFICATES));
+        Path staticRoot = file(context, GatewayHeadFactory.STATIC_ROOT);
         this.resources =
                 new GatewayResources(
                         gateway,
@@ -78,6 +80,13 @@ final class GatewayHead implements Head {
                                 new ZnodeIdempotencyStore(
                                         context.services().get(Coordination.class), clock),
                                 new BulkheadRegistry()),
+                        LookupResources.of(
+                                context.platform(),
+                                context.services().find(KeyspaceService.class).orElse(null),
+                                jwks),
+                        staticRoot == null
+                                ? null
+                                : new StaticFileStore(staticRoot, context.platform().threads()),
                         new CircuitBreakerRegistry(clock),
                         new ResponseCache(clock, memory.pool(PoolKind.GATEWAY_CACHE)),
                         memory.pool(PoolKind.GATEWAY_BODIES),
@@ -241,5 +250,8 @@ final class GatewayHead implements Head {
         }
         periodicTask.close();
         server.close();
+        if (resources.files() instanceof StaticFileStore files) {
+            files.close();
+        }
     }
 }

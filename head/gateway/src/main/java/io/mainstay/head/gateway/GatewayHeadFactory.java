@@ -46,6 +46,12 @@ public final class GatewayHeadFactory implements HeadFactory {
                     "",
                     "Directory with the gateway's server certificates: NAME.crt and NAME.key, or subdirectories as certbot and Kubernetes write them. The certificate is selected by SNI host name. Changed files are reloaded within seconds.");
 
+    static final Setting STATIC_ROOT =
+            Setting.of(
+                    Setting.Type.PATH,
+                    "gateway.static-root",
+                    "",
+                    "Directory with a subdirectory for each namespace, whose files that namespace's routes may publish with the filter StaticFiles. Without it, the gateway serves no files.");
     static final Setting ZONE =
             Setting.of(
                     Setting.Type.TEXT,
@@ -101,6 +107,7 @@ public final class GatewayHeadFactory implements HeadFactory {
                 CLIENT_REVOKED,
                 SERVICE_CA,
                 SERVICE_CERTIFICATES,
+                STATIC_ROOT,
                 ZONE);
     }
 

@@ -7,6 +7,8 @@ import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.platform.Clock;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The resources shared by all gateway connections.
@@ -18,10 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// @param mirrorsInFlight the number of [MirrorRequest]s in flight
 /// @param requestsInFlight the number of client requests in flight
 /// @param poolContext the state shared by the upstream connection pools
+/// @param files `null` without `gateway.static-root`
 record GatewayResources(
         Gateway gateway,
         UpstreamLoadBalancer balancer,
         FilterServices filterServices,
+        LookupResources lookups,
+        @Nullable StaticFileStore files,
         CircuitBreakerRegistry breakers,
         ResponseCache cache,
         MemoryPool bodies,

@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
@@ -68,6 +69,15 @@ final class IdempotentResponseCapture {
                                     + status
                                     + ", but its response body was too large to store",
                             route.id()));
+        }
+    }
+
+    /// Records the response that a filter sent instead. The service has processed the request.
+    void onReplaced(DirectResponse replacement) {
+        if (replacement.body().length > IdempotencyRecorder.MAX_BODY_BYTES) {
+            recordResponse(replacement.status(), replacement.fields(), null);
+        } else {
+            recorder.onGatewayError(true, replacement);
         }
     }
 

@@ -4,22 +4,17 @@ import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
-import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.http1.ResponseHead;
-import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.ScheduledFuture;
 
-import org.jspecify.annotations.Nullable;
-
-import java.security.cert.X509Certificate;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sends a copy of a request to another service. The response is discarded, and the outcome never
 /// affects the client.
-final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.ResponseHandler {
+final class MirrorRequest implements UpstreamDispatcher.ResponseHandler {
 
     /// Above this limit requests are not mirrored, so that a slow mirror service cannot exhaust
     /// memory.
@@ -29,7 +24,6 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
 
     private final AtomicInteger inFlight;
     private final RequestBodyBuffer body;
-    private final DownstreamClient originalClient;
     private final ScheduledFuture<?> timer;
     private final UpstreamDispatcher dispatcher;
     private boolean finished;
@@ -44,16 +38,23 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
             EventLoopResources loop) {
         this.inFlight = resources.mirrorsInFlight();
         this.body = body;
-        this.originalClient = originalClient;
         this.timer = originalClient.schedule(TIMEOUT_MS, this::onTimeout);
         this.dispatcher =
                 new UpstreamDispatcher(
                         new UpstreamDispatcher.Spec(
-                                copy, route, target, "", false, true, DeadlineHeaders.NONE, true),
+                                copy,
+                                route,
+                                route.balance(),
+                                target,
+                                "",
+                                false,
+                                true,
+                                DeadlineHeaders.NONE,
+                                true),
                         body,
                         resources,
                         loop,
-                        this,
+                        new SubrequestClient(originalClient),
                         this);
     }
 
@@ -152,65 +153,5 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
     @Override
     public void onWritabilityChanged(boolean writable) {
         // The request is already complete.
-    }
-
-    @Override
-    public ClientTraffic traffic() {
-        return ClientTraffic.UNTRACKED;
-    }
-
-    @Override
-    public String address() {
-        return originalClient.address();
-    }
-
-    @Override
-    public String host() {
-        return originalClient.host();
-    }
-
-    @Override
-    public @Nullable X509Certificate certificate() {
-        return originalClient.certificate();
-    }
-
-    @Override
-    public ScheduledFuture<?> schedule(long delayMs, Runnable task) {
-        return originalClient.schedule(delayMs, task);
-    }
-
-    @Override
-    public boolean isWritable() {
-        return true;
-    }
-
-    @Override
-    public void setAutoRead(boolean enabled) {
-        // The request is already complete.
-    }
-
-    @Override
-    public void flush() {
-        // Nothing to flush.
-    }
-
-    @Override
-    public void flushAfterRead(UpstreamChannel connection) {
-        connection.flush();
-    }
-
-    @Override
-    public void onResponseComplete(boolean keepAlive) {
-        // The mirror does not affect the real client.
-    }
-
-    @Override
-    public void abortResponse() {
-        // The mirror does not affect the real client.
-    }
-
-    @Override
-    public void startTunnel(UpstreamChannel target) {
-        target.abort();
     }
 }

@@ -6,7 +6,9 @@ import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.filter.RequestSize;
+import io.mainstay.gateway.filter.ResponseReplacedException;
 import io.mainstay.gateway.filter.RetryFilter;
+import io.mainstay.gateway.filter.StaticFilesFilter;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
@@ -55,6 +57,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     private final ResponseWriter writer;
     private final UpstreamResponseHandler responseHandler;
     private @Nullable RouteContext routeContext;
+    private @Nullable StaticFileSender fileSender;
     private int forwards;
     private long bodyBytes;
     private boolean finished;
@@ -113,6 +116,9 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             call.failure(failure);
         }
         call.recorder(recorder);
+        if (route.hasCustomFilter()) {
+            call.lookups(upstreamRequest.lookups(route, call));
+        }
         RouteContext next = new RouteContext(route, call);
         routeContext = next;
         if (failure == null
@@ -171,7 +177,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             cacheKey.addRoute(call, url);
             call.cacheKey(cacheKey);
         }
-        if (url.scheme().equals("no")) {
+        if (url.scheme().equals("no") && current.route().files() == null) {
             respondLocally(filteredEmptyResponse(current));
         } else if (url.scheme().equals("forward")) {
             forward(url.path(), call.failure());
@@ -197,7 +203,11 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     /// `no://op` stands for a service that responds with an empty 200, so response filters apply.
     private static DirectResponse filteredEmptyResponse(RouteContext current) {
         GatewayResponse response = new GatewayResponse(200, new HeaderFields());
-        ResponseFilterChain.filter(current.route(), current.call(), response);
+        try {
+            ResponseFilterChain.filter(current.route(), current.call(), response);
+        } catch (ResponseReplacedException e) {
+            return e.replacement();
+        }
         return new DirectResponse(response.status(), response.fields(), new byte[0]);
     }
 
@@ -219,6 +229,12 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         if (route.cache() != null
                 && CacheResponder.serveFromCache(writer, resources, route, call)) {
             complete(writer.status(), true);
+            return;
+        }
+        if (route.files() instanceof StaticFilesFilter files && url.scheme().equals("no")) {
+            fileSender =
+                    new StaticFileSender(this, responseHandler, client, resources, call, files);
+            fileSender.start();
             return;
         }
         if (call.hasRecorder() && resources.bodies().isOverdrawn()) {
@@ -348,6 +364,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         UpstreamChannel channel = upstream();
         if (channel != null) {
             channel.setAutoRead(writable);
+        } else if (fileSender != null) {
+            fileSender.resume();
         }
     }
 
@@ -398,7 +416,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     }
 
     /// Sends a response that the gateway generated itself.
-    private void respondLocally(DirectResponse localResponse) {
+    void respondLocally(DirectResponse localResponse) {
         recordLocalResponse(localResponse);
         writer.writeLocal(localResponse);
         complete(localResponse.status(), true);

@@ -7,6 +7,7 @@ import io.mainstay.gateway.filter.CompressFilter;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.filter.ResponseBodyFilter;
+import io.mainstay.gateway.filter.ResponseReplacedException;
 import io.mainstay.gateway.filter.RouteFilter;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
@@ -123,7 +124,14 @@ final class ResponseFilterChain implements AutoCloseable {
     }
 
     void applyFilters(GatewayResponse response) {
-        filter(route, call, response);
+        try {
+            filter(route, call, response);
+        } catch (ResponseReplacedException e) {
+            if (capture != null) {
+                capture.onReplaced(e.replacement());
+            }
+            throw e;
+        }
     }
 
     /// Applies a route's filters to the head of a response.

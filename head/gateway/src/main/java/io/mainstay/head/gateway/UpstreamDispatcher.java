@@ -2,6 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.Result;
 import io.mainstay.gateway.filter.HedgeFilter;
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
@@ -51,6 +52,7 @@ final class UpstreamDispatcher {
         void onWritabilityChanged(boolean writable);
     }
 
+    /// @param balance the route's policy, with the request's selection of instances
     /// @param host the `Host` header for the service, or empty for the instance's own address
     /// @param upgrade whether to upgrade the connection to a WebSocket
     /// @param hasHopByHopHeaders whether the request has hop-by-hop headers
@@ -60,6 +62,7 @@ final class UpstreamDispatcher {
     record Spec(
             GatewayRequest request,
             Route route,
+            LoadBalancingPolicy balance,
             TargetUrl url,
             String host,
             boolean upgrade,
@@ -129,7 +132,7 @@ final class UpstreamDispatcher {
     }
 
     void dispatch() {
-        var loading = resources.balancer().load(spec.url, spec.route.balance());
+        var loading = resources.balancer().load(spec.url, spec.balance);
         if (loading == null) {
             dispatchToKnownService();
         } else {
@@ -163,7 +166,7 @@ final class UpstreamDispatcher {
             client.schedule(hedge.afterMs(), this::sendHedgedRequest);
         }
         BackendInstance next =
-                resources.balancer().choose(spec.url, spec.route.balance(), spec.request, tried);
+                resources.balancer().choose(spec.url, spec.balance, spec.request, tried);
         if (next == null) {
             fail(new UpstreamFailure(Cause.NO_INSTANCE, "has no instance with status UP"));
         } else {
@@ -197,11 +200,11 @@ final class UpstreamDispatcher {
         }
         Set<BackendInstance> excluded = new HashSet<>(tried);
         excluded.add(first.backend());
-        if (!resources.balancer().hasUntried(spec.url, spec.route.balance(), excluded)) {
+        if (!resources.balancer().hasUntried(spec.url, spec.balance, excluded)) {
             return;
         }
         BackendInstance other =
-                resources.balancer().choose(spec.url, spec.route.balance(), spec.request, excluded);
+                resources.balancer().choose(spec.url, spec.balance, spec.request, excluded);
         if (other != null && spec.route.metrics().retryBudget().tryWithdraw()) {
             spec.route.metrics().onRetry();
             parallelAttempt = first;
@@ -237,7 +240,7 @@ final class UpstreamDispatcher {
         retries++;
         spec.route.metrics().onRetry();
         tried.add(last);
-        if (!resources.balancer().hasUntried(spec.url, spec.route.balance(), tried)) {
+        if (!resources.balancer().hasUntried(spec.url, spec.balance, tried)) {
             // All instances were tried, so start over.
             tried.clear();
         }
@@ -276,7 +279,7 @@ final class UpstreamDispatcher {
                 && attempts < WorstCaseLatency.MAX_CONNECT_ATTEMPTS
                 && spec.url.scheme().equals("lb")) {
             tried.add(last.backend());
-            if (resources.balancer().hasUntried(spec.url, spec.route.balance(), tried)) {
+            if (resources.balancer().hasUntried(spec.url, spec.balance, tried)) {
                 dispatch();
                 return;
             }

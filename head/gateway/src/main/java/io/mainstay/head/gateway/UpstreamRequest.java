@@ -1,6 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.filter.FilterLookups;
+import io.mainstay.gateway.filter.InstanceSelection;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
@@ -9,6 +11,8 @@ import io.mainstay.gateway.route.Router;
 import io.mainstay.head.gateway.http1.RequestHead;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Prepares a request for its service: sets the target and the forwarding headers, computes the
 /// timeout, and sends a duplicate to the route's mirror service, if it has one. A request can be
@@ -54,6 +58,10 @@ final class UpstreamRequest {
         this.callerRetries = DeadlineHeaders.isRetry(request);
     }
 
+    FilterLookups lookups(Route route, FilterContext call) {
+        return new ExchangeLookups(client, resources, loop, router, route, call);
+    }
+
     String originalPath() {
         return originalPath;
     }
@@ -85,10 +93,14 @@ final class UpstreamRequest {
         ForwardedHeaders.write(request, router, client);
         request.fields().remove("host");
         mirror(route, call);
+        List<InstanceSelection> selections = call.selections();
         return new UpstreamDispatcher(
                 new UpstreamDispatcher.Spec(
                         request,
                         route,
+                        selections == null
+                                ? route.balance()
+                                : route.balance().withSelections(selections),
                         url,
                         host,
                         head.upgrade(),

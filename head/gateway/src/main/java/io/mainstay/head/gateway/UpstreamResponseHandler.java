@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.filter.ResponseReplacedException;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
@@ -59,7 +60,13 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
                 new ResponseFilterChain(
                         writer, resources, routeContext.route(), routeContext.call());
         filterChain = chain;
-        chain.onHead(head);
+        try {
+            chain.onHead(head);
+        } catch (ResponseReplacedException e) {
+            routeContext.abortUpstream();
+            exchange.respondLocally(e.replacement());
+            return;
+        }
         if (head.status() == 101) {
             UpstreamChannel channel = routeContext.upstream();
             if (channel != null) {
@@ -84,7 +91,13 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
 
     @Override
     public void onComplete(HeaderFields trailers) {
-        String error = filterChain == null ? "" : filterChain.onComplete(trailers);
+        String error;
+        try {
+            error = filterChain == null ? "" : filterChain.onComplete(trailers);
+        } catch (ResponseReplacedException e) {
+            exchange.respondLocally(e.replacement());
+            return;
+        }
         if (error.isEmpty()) {
             exchange.complete(writer.status(), true);
         } else {

@@ -109,6 +109,8 @@ final class GatewayFixture implements AutoCloseable {
                                 new JwtTokenValidator(keys),
                                 replies,
                                 new BulkheadRegistry()),
+                        LookupResources.of(platform, null, keys),
+                        null,
                         new CircuitBreakerRegistry(clock),
                         new ResponseCache(clock, platform.memory().pool(PoolKind.GATEWAY_CACHE)),
                         platform.memory().pool(PoolKind.GATEWAY_BODIES),

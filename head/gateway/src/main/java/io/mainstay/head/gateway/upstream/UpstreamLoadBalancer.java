@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway.upstream;
 
 import io.mainstay.common.Result;
+import io.mainstay.gateway.filter.InstanceSelection;
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
@@ -18,10 +19,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Chooses the instance for a request from this process's view of the registry. A registration or
 /// removal takes effect with the next request. Thread-safe.
@@ -68,13 +73,15 @@ public final class UpstreamLoadBalancer {
     /// @param upSinceMs the Unix time since which each instance is up
     /// @param sameZone the instances in the gateway's zone, or `null` if that is none or all of
     ///     them
+    /// @param subsets the instances by label and value, for the labels that requests have selected by
     private record Candidates(
             WeakReference<@Nullable ServiceInstancesView> view,
             List<BackendInstance> backends,
             long[] cumulativeWeights,
             boolean equalWeights,
             long[] upSinceMs,
-            @Nullable Candidates sameZone) {
+            @Nullable Candidates sameZone,
+            Map<String, Map<String, Candidates>> subsets) {
 
         long weight(int index) {
             return cumulativeWeights[index] - (index == 0 ? 0 : cumulativeWeights[index - 1]);
@@ -220,13 +227,61 @@ public final class UpstreamLoadBalancer {
         }
         Candidates cached = services.get(name);
         if (cached == null || !cached.view.refersTo(view)) {
-            cached = buildCandidates(view, balance.requiredLabels());
+            cached = buildCandidates(view, eligible(view, balance.requiredLabels()).toList());
             services.put(name, cached);
             if (services.size() + backends.size() > evictionThreshold) {
                 evictUnused();
             }
         }
-        return cached.backends.isEmpty() ? null : cached;
+        if (cached.backends.isEmpty()) {
+            return null;
+        }
+        return balance.selections().isEmpty() ? cached : select(view, cached, balance);
+    }
+
+    /// Applies a request's selections. The subsets come from the instances' values, so the values that
+    /// clients send take no memory.
+    private @Nullable Candidates select(
+            ServiceInstancesView view, Candidates all, LoadBalancingPolicy balance) {
+        Candidates remaining = all;
+        Predicate<RegisteredInstance> isRemaining = _ -> true;
+        for (InstanceSelection selection : balance.selections()) {
+            String label = selection.label();
+            Map<String, Candidates> byValue = remaining.subsets.get(label);
+            if (byValue == null) {
+                byValue =
+                        groupBy(
+                                label,
+                                view,
+                                eligible(view, balance.requiredLabels()).filter(isRemaining));
+                remaining.subsets.put(label, byValue);
+            }
+            String value =
+                    selection.values().stream()
+                            .filter(byValue::containsKey)
+                            .findFirst()
+                            .orElse(null);
+            if (value != null) {
+                remaining = Objects.requireNonNull(byValue.get(value));
+                isRemaining = isRemaining.and(instance -> valueOf(instance, label).equals(value));
+            } else if (!selection.allowsAny()) {
+                return null;
+            }
+        }
+        return remaining;
+    }
+
+    private Map<String, Candidates> groupBy(
+            String label, ServiceInstancesView view, Stream<RegisteredInstance> instances) {
+        return instances.collect(
+                Collectors.groupingBy(
+                        instance -> valueOf(instance, label),
+                        Collectors.collectingAndThen(
+                                Collectors.toList(), group -> buildCandidates(view, group))));
+    }
+
+    private static String valueOf(RegisteredInstance instance, String label) {
+        return instance.labels().getOrDefault(label, instance.metadata().getOrDefault(label, ""));
     }
 
     private Candidates fromServerList(List<TargetUrl> servers) {
@@ -237,7 +292,7 @@ public final class UpstreamLoadBalancer {
             all.add(cached != null ? cached : backendForUrl(servers.get(index)));
             sums[index] = index + 1;
         }
-        return new Candidates(NO_VIEW, all, sums, true, new long[sums.length], null);
+        return new Candidates(NO_VIEW, all, sums, true, new long[sums.length], null, Map.of());
     }
 
     /// Evicts outdated services, and the backends of instances that have left. A backend that another
@@ -250,16 +305,17 @@ public final class UpstreamLoadBalancer {
         evictionThreshold = Math.max(MAX_ADDRESSES, 2 * (services.size() + backends.size()));
     }
 
-    private Candidates buildCandidates(
+    private static Stream<RegisteredInstance> eligible(
             ServiceInstancesView view, Map<String, String> requiredLabels) {
-        List<RegisteredInstance> up =
-                view.instances().stream()
-                        .filter(
-                                backend ->
-                                        backend.status() == ServiceInstanceStatus.UP
-                                                && backend.weight() > 0)
-                        .filter(backend -> matchesLabels(backend, requiredLabels))
-                        .toList();
+        return view.instances().stream()
+                .filter(
+                        backend ->
+                                backend.status() == ServiceInstanceStatus.UP
+                                        && backend.weight() > 0)
+                .filter(backend -> matchesLabels(backend, requiredLabels));
+    }
+
+    private Candidates buildCandidates(ServiceInstancesView view, List<RegisteredInstance> up) {
         List<RegisteredInstance> sameZone =
                 zone.isEmpty()
                         ? List.of()
@@ -301,7 +357,13 @@ public final class UpstreamLoadBalancer {
             sinceMs[index] = instance.upSinceMs();
         }
         return new Candidates(
-                new WeakReference<>(view), List.copyOf(up), sums, equal, sinceMs, sameZone);
+                new WeakReference<>(view),
+                List.copyOf(up),
+                sums,
+                equal,
+                sinceMs,
+                sameZone,
+                new ConcurrentHashMap<>(0));
     }
 
     private @Nullable BackendInstance leastRequests(

@@ -6,6 +6,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.gateway.plan.Clause;
+import io.mainstay.gateway.script.GatewayScript;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Redacts the values that gateway filters add to upstream requests, such as API keys. Users who
-/// can only read routes see just the header and parameter names.
+/// can only read routes see just the header and parameter names, and nothing of a script.
 enum RouteRedactor {
     /// Redacts nothing.
     NONE,
@@ -46,7 +47,8 @@ enum RouteRedactor {
     }
 
     boolean redacts(Clause filter) {
-        return this != NONE && SENSITIVE_FILTERS.contains(filter.name());
+        return this != NONE
+                && (SENSITIVE_FILTERS.contains(filter.name()) || GatewayScript.isScript(filter));
     }
 
     /// Returns a filter with sensitive values redacted.
@@ -62,7 +64,7 @@ enum RouteRedactor {
                                     Clause.isPositional(key)
                                             ? args.isEmpty() && value.indexOf(':') < 0
                                             : key.equalsIgnoreCase("name");
-                            args.put(key, isName ? value : MASK);
+                            args.put(key, isName && !GatewayScript.isScript(filter) ? value : MASK);
                         });
         return new Clause(filter.name(), args);
     }

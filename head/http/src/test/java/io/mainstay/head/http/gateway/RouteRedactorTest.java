@@ -41,4 +41,10 @@ class RouteRedactorTest {
                 .isEqualTo("SetRequestHeader=X-Key,s3cret");
         assertThat(veil.redactQuery("http://a/?key=s3cret")).isEqualTo("http://a/?key=s3cret");
     }
+
+    @Test
+    void readOnlyUserSeesNothingOfAScript() {
+        assertThat(RouteRedactor.VALUES.redactFilter("RequestScript=assert(key == 's3cret')"))
+                .isEqualTo("RequestScript=***");
+    }
 }
