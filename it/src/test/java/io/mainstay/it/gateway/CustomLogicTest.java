@@ -11,6 +11,11 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.RequestOptions;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +41,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
@@ -462,6 +468,31 @@ class CustomLogicTest {
             assertThat(abandoned.read()).isZero();
             assertThat(Arrays.mismatch(compressed.readAllBytes(), bytes)).isEqualTo(-1);
             assertThat(Arrays.mismatch(paused.readAllBytes(), bytes)).isEqualTo(-1);
+        }
+        assertThat(Arrays.mismatch(downloadOverHttp2(), bytes)).isEqualTo(-1);
+    }
+
+    /// The JDK's client cannot start with HTTP/2 on a plaintext port.
+    private static byte[] downloadOverHttp2() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        var client =
+                vertx.createHttpClient(
+                        new HttpClientOptions()
+                                .setProtocolVersion(HttpVersion.HTTP_2)
+                                .setHttp2ClearTextUpgrade(false));
+        try {
+            String url = gateway.request("/large.txt").build().uri().toString();
+            return client.request(new RequestOptions().setAbsoluteURI(url))
+                    .compose(
+                            request -> {
+                                var body = request.response().compose(HttpClientResponse::body);
+                                return request.end().compose(_ -> body);
+                            })
+                    .await(1, TimeUnit.MINUTES)
+                    .getBytes();
+        } finally {
+            client.close().await();
+            vertx.close().await();
         }
     }
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-import redis.clients.jedis.Jedis;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.JedisCluster;
 
 import java.nio.file.Path;
 
@@ -36,12 +37,7 @@ class ScriptClusterTest {
                     cluster.join(
                             "node.roles=gateway", "gateway.enabled=true", "gateway.port=" + port);
             cluster.awaitBalanced();
-            try (GatewayScenario gateway = new GatewayScenario(edge, port, directory);
-                    Jedis redis =
-                            new Jedis(
-                                    "127.0.0.1",
-                                    cluster.node(1).redisPort(),
-                                    (int) DEADLINE.toMillis())) {
+            try (GatewayScenario gateway = new GatewayScenario(edge, port, directory)) {
                 gateway.echo("SYSTEM", "");
                 gateway.importTokenCheck();
                 RedisShards.cli(cluster.node(1), "split 2");
@@ -49,7 +45,7 @@ class ScriptClusterTest {
                 cluster.awaitBalanced();
                 for (int user = 0; user < USERS; user++) {
                     assertThat(status(gateway, user)).isEqualTo(401);
-                    redis.set("login_tokens:" + user, "session");
+                    logIn(cluster.node(1), user);
                     assertThat(status(gateway, user)).isEqualTo(200);
                 }
 
@@ -63,6 +59,15 @@ class ScriptClusterTest {
                 cluster.stop(3);
                 Conditions.await("a denial", DEADLINE, () -> status(gateway, 0) == 503);
             }
+        }
+    }
+
+    private static void logIn(EmbeddedNode node, int user) {
+        try (JedisCluster redis =
+                new JedisCluster(
+                        new HostAndPort("127.0.0.1", node.redisPort()),
+                        (int) DEADLINE.toMillis())) {
+            redis.set("login_tokens:" + user, "session");
         }
     }
 
