@@ -151,6 +151,7 @@
     <qpid-jms.version>2.7.0</qpid-jms.version>
     <protonj2.version>1.5.0</protonj2.version>
     <netty.version>4.2.18.Final</netty.version>
+    <jgit.version>7.8.0.202609011348-r</jgit.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <nullaway.version>0.14.0</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -376,6 +377,11 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus-jose-jwt.version}</version></dependency>
+      <dependency>
+        <groupId>org.eclipse.jgit</groupId><artifactId>org.eclipse.jgit</artifactId><version>${jgit.version}</version>
+        <!-- Only the Bloom filters of commit graphs use it. -->
+        <exclusions><exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>${cron-utils.version}</version></dependency>
       <dependency><groupId>com.password4j</groupId><artifactId>password4j</artifactId><version>${password4j.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>

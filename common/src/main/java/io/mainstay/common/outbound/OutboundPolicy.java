@@ -27,7 +27,7 @@ public final class OutboundPolicy {
                     Setting.Type.LIST,
                     "outbound.allowed-targets",
                     "",
-                    "The only targets of transaction branches, jobs, gateway routes, JWT key URLs and registry probes: networks, IP addresses or host names, each with an optional port, such as 10.1.0.0/16 or login.example.com:443. Empty: no allow-list.");
+                    "The only targets of transaction branches, jobs, gateway routes, JWT key URLs, the Git repository and registry probes: networks, IP addresses or host names, each with an optional port, such as 10.1.0.0/16 or login.example.com:443. Empty: no allow-list.");
 
     /// The addresses of this machine's network interfaces.
     interface LocalAddresses {

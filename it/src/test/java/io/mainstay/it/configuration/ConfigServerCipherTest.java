@@ -53,6 +53,7 @@ class ConfigServerCipherTest {
                                 directory.resolve("node"),
                                 "spring-config.enabled=true",
                                 "spring-config.port=0",
+                                "spring-config.decrypt-for-anonymous=true",
                                 "spring-config.decrypt-key-file=" + keyFile)) {
             programs.launch(
                             ExamplePaths.configPeer(),

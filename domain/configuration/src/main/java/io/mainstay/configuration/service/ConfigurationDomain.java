@@ -11,12 +11,16 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.configuration.api.DocumentPermissions;
 import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.configuration.api.NacosDefaultIdStore;
 import io.mainstay.configuration.command.DocumentCommand;
 import io.mainstay.configuration.command.StorageBounds;
+import io.mainstay.configuration.git.GitMirror;
+import io.mainstay.configuration.git.GitSettings;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
@@ -35,6 +39,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Plugs configuration documents into a node. They are stored in the first services group, which every
 /// node hosts.
@@ -75,6 +80,7 @@ public final class ConfigurationDomain implements Domain {
     private final DocumentMachine machine = new DocumentMachine();
     private final DomainContext context;
     private @Nullable DocumentService service;
+    private @Nullable GitMirror gitMirror;
 
     private ConfigurationDomain(DomainContext context) {
         this.context = context;
@@ -84,7 +90,19 @@ public final class ConfigurationDomain implements Domain {
         return new DomainFactory() {
             @Override
             public List<Setting> settings() {
-                return List.of(MAX_BYTES, HISTORY_BYTES, HISTORY_VERSIONS, APPLICATION_GROUPS);
+                return Stream.concat(
+                                Stream.of(
+                                        MAX_BYTES,
+                                        HISTORY_BYTES,
+                                        HISTORY_VERSIONS,
+                                        APPLICATION_GROUPS),
+                                GitSettings.ALL.stream())
+                        .toList();
+            }
+
+            @Override
+            public List<SettingViolation> check(SettingValues values) {
+                return new GitSettings(values).check();
             }
 
             @Override
@@ -122,6 +140,13 @@ public final class ConfigurationDomain implements Domain {
         services.get(ServiceRuntime.class).every(ServiceRuntime.TICK, service::tick);
         services.register(Documents.class, service);
         services.register(NacosDefaultIdStore.class, service);
+        GitSettings git = new GitSettings(context.settings());
+        if (git.isEnabled()) {
+            gitMirror = new GitMirror(git, service, context.platform(), services);
+            gitMirror.registerCheck(services.get(HealthChecks.class));
+            services.get(ServiceRuntime.class).every(GitMirror.TICK, gitMirror::tick);
+            services.register(GitSource.class, gitMirror);
+        }
     }
 
     private DocumentService.Policy policy() {
@@ -176,6 +201,9 @@ public final class ConfigurationDomain implements Domain {
 
     @Override
     public void close() {
-        // The service runtime stops the only periodic task.
+        // The service runtime stops the periodic tasks.
+        if (gitMirror != null) {
+            gitMirror.close();
+        }
     }
 }

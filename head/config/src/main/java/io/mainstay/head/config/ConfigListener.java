@@ -19,6 +19,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,6 +35,7 @@ public final class ConfigListener implements Head {
     private final Documents documents;
     private final Authenticator authenticator;
     private final HostHeaderCheck hosts;
+    private final Map<String, Consumer<ConfigCall>> postHandlers;
     private final WorkerExecutor workers;
     private final AtomicInteger pending = new AtomicInteger();
     private final WebServer server;
@@ -41,12 +43,15 @@ public final class ConfigListener implements Head {
     private final Queue<Runnable> stops = new ConcurrentLinkedQueue<>();
 
     /// @param handler runs on the event loop, before the client is authenticated
+    /// @param postHandlers the same for POST requests, by path
     public ConfigListener(
             HeadContext context,
             HeadPort port,
             ClientProtocol protocol,
-            Consumer<ConfigCall> handler)
+            Consumer<ConfigCall> handler,
+            Map<String, Consumer<ConfigCall>> postHandlers)
             throws PortUnavailableException {
+        this.postHandlers = postHandlers;
         Vertx vertx =
                 context.services()
                         .get(FeatureEventLoops.class)
@@ -65,6 +70,10 @@ public final class ConfigListener implements Head {
         ConfigCall call = new ConfigCall(request, documents, authenticator, this);
         if (!authenticator.isRequired() && !hosts.isAllowed(request)) {
             call.fail(403, "Invalid Host header; allowed: " + hosts.describeAllowedHosts());
+        } else if (request.method().equals(HttpMethod.POST)
+                && postHandlers.get(String.valueOf(request.path()))
+                        instanceof Consumer<ConfigCall> post) {
+            call.run(() -> post.accept(call));
         } else if (!request.method().equals(HttpMethod.GET)
                 && !request.method().equals(HttpMethod.HEAD)) {
             request.response().putHeader("Allow", "GET, HEAD");

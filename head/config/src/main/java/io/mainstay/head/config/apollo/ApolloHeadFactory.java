@@ -19,6 +19,7 @@ import io.mainstay.platform.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Starts the listener for Apollo's clients.
 public final class ApolloHeadFactory implements HeadFactory {
@@ -71,7 +72,7 @@ public final class ApolloHeadFactory implements HeadFactory {
                         clock, context.platform().memory().pool(PoolKind.APOLLO_NAMES));
         ApolloCalls calls = new ApolloCalls(serviceUrls(context), polls, clock, names);
         ConfigListener listener =
-                new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle);
+                new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle, Map.of());
         Runnable tick =
                 () -> {
                     polls.tick();

@@ -43,6 +43,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// ```
 final class CipherDecryptor {
     static final String SETTING = "spring-config.decrypt-key-file";
+    static final String ANONYMOUS_SETTING = "spring-config.decrypt-for-anonymous";
     private static final String PREFIX = "{cipher}";
     private static final byte[] SALT = HexFormat.of().parseHex("deadbeef");
     private static final int ITERATIONS = 1_024;
@@ -103,6 +104,11 @@ final class CipherDecryptor {
                         .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ITERATIONS, 256))
                         .getEncoded(),
                 "AES");
+    }
+
+    static boolean hasEncryptedValue(FlatPropertySource source) {
+        return source.entries().values().stream()
+                .anyMatch(entry -> entry.value().startsWith(PREFIX));
     }
 
     /// Like Config Server, moves a value that cannot be decrypted to `invalid.KEY`, so that no client

@@ -36,6 +36,7 @@ final class SpringConfigCalls {
     private final DocumentClient client;
     private final SpringConfigPath path;
     private final @Nullable CipherDecryptor decryptor;
+    private final boolean mayDecrypt;
     private final ExpansionBudget budget = new ExpansionBudget();
 
     /// The revisions of the documents that were read.
@@ -56,20 +57,36 @@ final class SpringConfigCalls {
             String namespace,
             DocumentClient client,
             SpringConfigPath path,
-            @Nullable CipherDecryptor decryptor) {
+            @Nullable CipherDecryptor decryptor,
+            boolean mayDecrypt) {
         this.decryptor = decryptor;
+        this.mayDecrypt = mayDecrypt;
         this.reader = reader;
         this.namespace = namespace;
         this.client = client;
         this.path = path;
     }
 
-    static void handle(ConfigCall call, @Nullable CipherDecryptor decryptor) {
-        call.authenticate(principal -> handle(call, principal, decryptor));
+    static void handle(
+            ConfigCall call, @Nullable CipherDecryptor decryptor, boolean decryptsForAnonymous) {
+        call.authenticate(
+                principal ->
+                        handle(
+                                call,
+                                principal,
+                                decryptor,
+                                decryptsForAnonymous || hasLoggedIn(principal)));
+    }
+
+    private static boolean hasLoggedIn(Principal principal) {
+        return !principal.name().isEmpty() && principal.networkClient() == null;
     }
 
     private static void handle(
-            ConfigCall call, Principal principal, @Nullable CipherDecryptor decryptor) {
+            ConfigCall call,
+            Principal principal,
+            @Nullable CipherDecryptor decryptor,
+            boolean mayDecrypt) {
         boolean resolves =
                 switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
                     case "", "true", "on", "yes", "1" -> true;
@@ -101,7 +118,12 @@ final class SpringConfigCalls {
                         call.render(
                                 () ->
                                         new SpringConfigCalls(
-                                                        reader, namespace, client, path, decryptor)
+                                                        reader,
+                                                        namespace,
+                                                        client,
+                                                        path,
+                                                        decryptor,
+                                                        mayDecrypt)
                                                 .respond(accept, resolves)));
     }
 
@@ -173,6 +195,12 @@ final class SpringConfigCalls {
                                     SpringConfigPath.names(path.profile())));
         }
         if (decryptor instanceof CipherDecryptor keys) {
+            if (!mayDecrypt && sources.stream().anyMatch(CipherDecryptor::hasEncryptedValue)) {
+                throw new ConfigRequestException(
+                        403,
+                        "The documents have {cipher} values: log in as a user, or set "
+                                + CipherDecryptor.ANONYMOUS_SETTING);
+            }
             sources.replaceAll(source -> keys.decrypt(source, budget));
         }
         return sources;

@@ -4,6 +4,7 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Starts the listener for Spring Cloud Config's clients.
@@ -41,7 +43,12 @@ public final class SpringConfigHeadFactory implements HeadFactory {
                         Setting.Type.PATH,
                         CipherDecryptor.SETTING,
                         "",
-                        "File with Config Server's encrypt.key: a secret, or an RSA private key in PEM. With it, {cipher} values are served decrypted."),
+                        "File with Config Server's encrypt.key: a secret, or an RSA private key in PEM. With it, {cipher} values are served decrypted to clients that have logged in."),
+                Setting.of(
+                        Setting.Type.SWITCH,
+                        CipherDecryptor.ANONYMOUS_SETTING,
+                        "false",
+                        "Also serve decrypted values to clients without a login: on a node without users, or from an open network."),
                 Setting.of(
                         Setting.Type.TEXT,
                         ADVERTISED_HOST,
@@ -69,12 +76,15 @@ public final class SpringConfigHeadFactory implements HeadFactory {
         Optional<Path> keyFile = context.settings().path(CipherDecryptor.SETTING);
         CipherDecryptor decryptor =
                 keyFile.isPresent() ? CipherDecryptor.read(keyFile.get()) : null;
+        boolean decryptsForAnonymous = context.settings().isOn(CipherDecryptor.ANONYMOUS_SETTING);
+        GitWebhook webhook = new GitWebhook(context.services().find(GitSource.class).orElse(null));
         ConfigListener listener =
                 new ConfigListener(
                         context,
                         PORT,
                         ClientProtocol.SPRING_CONFIG,
-                        call -> SpringConfigCalls.handle(call, decryptor));
+                        call -> SpringConfigCalls.handle(call, decryptor, decryptsForAnonymous),
+                        Map.of("/monitor", webhook::handle));
         String host = context.settings().text(ADVERTISED_HOST);
         if (!host.isEmpty()) {
             AddressAnnouncer announcer =
