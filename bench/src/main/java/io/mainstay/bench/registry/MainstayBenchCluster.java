@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A cluster of Mainstay nodes that join by invitation. Their data directories survive restarts.
 public final class MainstayBenchCluster implements AutoCloseable {
@@ -41,6 +42,16 @@ public final class MainstayBenchCluster implements AutoCloseable {
             nodes.add(i == 0 ? start(0) : start(i, joinSettings()));
         }
         awaitFaultTolerant();
+    }
+
+    /// Adds a node with settings that a restart does not keep.
+    void join(String... settings) throws IOException, InterruptedException {
+        peerPorts.add(freePort());
+        nodes.add(
+                start(
+                        nodes.size(),
+                        Stream.concat(Stream.of(joinSettings()), Stream.of(settings))
+                                .toArray(String[]::new)));
     }
 
     private static int freePort() throws IOException {

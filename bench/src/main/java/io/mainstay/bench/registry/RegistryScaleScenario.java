@@ -16,10 +16,9 @@ import java.util.concurrent.TimeUnit;
 public record RegistryScaleScenario(
         String java, String serverClasspath, int instances, int seconds) {
     private static final int INSTANCES_PER_SERVICE = 100;
-    private static final int LEASE_MS = 600_000;
+
     private static final int SUBSCRIBERS = 1_000;
     private static final int PUSHED_SERVICES = 4;
-    private static final String PREFIX = "SCALE-";
 
     /// The maxima over the nodes.
     ///
@@ -33,22 +32,27 @@ public record RegistryScaleScenario(
 
     public void run(List<Integer> sizes, Path directory) throws Exception {
         System.out.printf(
-                "%,d instances with one heartbeat per second; logs: %s%nThe fullest or busiest node, and its ratio to the first row. Push: p99 at the last of %,d subscribers.%n",
-                instances, directory, SUBSCRIBERS);
+                "%,d instances with a heartbeat every %d s; logs: %s%nThe fullest or busiest node, and its ratio to the first row. Push: p99 at the last of %,d subscribers.%n",
+                instances, StreamFleet.HEARTBEAT_SECONDS, directory, SUBSCRIBERS);
         System.out.printf(
                 "%5s %18s %18s %22s %9s%n",
                 "nodes", "registry heap MiB", "heartbeats/s", "heartbeat CPU, ms/s", "push ms");
         Usage first = null;
         for (int size : sizes) {
-            try (var load = new StreamHeartbeatLoad();
+            try (var load = new StreamFleet();
                     var cluster =
                             new MainstayBenchCluster(
-                                    size,
+                                    3,
                                     java,
                                     serverClasspath,
                                     Files.createTempDirectory(directory, size + "-nodes"),
                                     "registry.max-instances=" + (instances + 10_000),
+                                    "groups.data=1",
                                     "registry.rebalance-clients=false")) {
+                // Idle data groups on every node would take the CPU of a small machine.
+                while (cluster.nodes().size() < size) {
+                    cluster.join("node.roles=services");
+                }
                 awaitShards(cluster, size);
                 Usage usage = measure(cluster, load, size);
                 first = first == null ? usage : first;
@@ -79,43 +83,39 @@ public record RegistryScaleScenario(
         cluster.awaitBalanced();
     }
 
-    private Usage measure(MainstayBenchCluster cluster, StreamHeartbeatLoad load, int size)
+    private Usage measure(MainstayBenchCluster cluster, StreamFleet load, int size)
             throws Exception {
         int services = Math.ceilDiv(instances, INSTANCES_PER_SERVICE);
-        load.openStreams(
-                cluster.nodes().stream().map(RegistryTarget::streamPort).toList(),
-                services,
-                LEASE_MS);
+        load.open(cluster.nodes().stream().map(RegistryTarget::streamPort).toList(), services);
         Gauge heap = node -> ProcessUsage.liveObjectBytes(java, cluster.pid(node));
         Gauge cpu = node -> ProcessUsage.cpuSecondsWithoutJit(cluster.pid(node));
         Gauge heartbeats =
                 node ->
                         cluster.metric(node, "mainstay_registry_beats_total")
                                 + cluster.metric(node, "mainstay_registry_beats_forwarded_total");
-        double[] emptyHeap = sample(size, heap);
-        for (int i = 0; i < INSTANCES_PER_SERVICE; i++) {
-            load.register(PREFIX, services, 1);
-        }
-        load.subscribe(PREFIX, services);
-        load.runPaced(seconds);
-        double heapBytes = max(since(emptyHeap, heap));
-
-        double[] heartbeatsBefore = sample(size, heartbeats);
-        double[] cpuBefore = sample(size, cpu);
-        load.runPaced(seconds);
-        double[] loadedCpu = since(cpuBefore, cpu);
-        double handled = max(since(heartbeatsBefore, heartbeats));
-        cpuBefore = sample(size, cpu);
-        load.idle(seconds);
-        double[] idleCpu = since(cpuBefore, cpu);
-        if (load.expiredLeases() + load.closedConnections() > 0) {
-            throw new IOException("Invalid run: leases expired, or streams were closed");
-        }
+        double[] emptyHeap = load.during(false, () -> sample(size, heap));
+        load.register(INSTANCES_PER_SERVICE);
+        load.subscribe();
+        // Also warms up the heartbeat path.
+        double handled = max(load.during(true, () -> rate(size, heartbeats, seconds)));
+        double[] loadedCpu = load.during(true, () -> rate(size, cpu, 1));
+        double[] idleCpu = load.during(false, () -> rate(size, cpu, 1));
+        double pushMs = load.during(false, () -> pushMs(cluster.nodes().getLast()));
         return new Usage(
-                heapBytes,
-                handled / seconds,
-                max(since(idleCpu, node -> loadedCpu[node])) / seconds,
-                pushMs(cluster.nodes().getLast()));
+                max(load.during(false, () -> since(emptyHeap, heap))),
+                handled,
+                max(since(idleCpu, node -> loadedCpu[node])),
+                pushMs);
+    }
+
+    /// Returns the growth per second at each node.
+    private double[] rate(int size, Gauge gauge, int warmUpSeconds) throws Exception {
+        TimeUnit.SECONDS.sleep(warmUpSeconds);
+        long start = System.nanoTime();
+        double[] before = sample(size, gauge);
+        TimeUnit.SECONDS.sleep(seconds);
+        double elapsed = (System.nanoTime() - start) / 1e9;
+        return Arrays.stream(since(before, gauge)).map(growth -> growth / elapsed).toArray();
     }
 
     /// Uses several services, since the node may have a replica of some.

@@ -8,7 +8,6 @@ import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
 import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
-import io.mainstay.registry.v1.Subscribe;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     private final Map<RegistryStreamConnection, ClientFrame.Builder> pending = new HashMap<>();
     private final Set<String> reportedFailures = new HashSet<>();
     private int welcomes;
-    private int updates;
     private int registered;
     private int expiredLeases;
 
@@ -77,33 +75,11 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     /// Registers one more instance per stream, spread over `services`, and waits until all are
     /// registered.
     void register(String service, int services) throws IOException {
-        register(service, services, 0);
-    }
-
-    /// Makes each service the subscription of one stream, and waits for all lists.
-    void subscribe(String service, int services) throws IOException {
-        for (int i = 0; i < services; i++) {
-            ((RegistryStreamConnection) connections.get(i % connections.size()))
-                    .send(
-                            ClientFrame.newBuilder()
-                                    .setSubscribe(Subscribe.newBuilder().setService(service + i)));
-        }
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (updates < services) {
-            pollOrTimeOut(deadline, updates + " of " + services + " lists arrived");
-        }
-    }
-
-    /// @param stride the distance between the services of one stream's instances
-    void register(String service, int services, int stride) throws IOException {
         int first = registered;
         for (int i = 0; i < connections.size(); i++) {
             var stream = (RegistryStreamConnection) connections.get(i);
             ClientFrame.Builder frame =
-                    BenchRegisterFrames.of(
-                            service + (first / connections.size() * stride + i) % services,
-                            "i" + (first + i),
-                            i);
+                    BenchRegisterFrames.of(service + i % services, "i" + (first + i), i);
             pending.put(stream, frame);
             stream.send(frame);
             if (i % 100 == 0) {
@@ -148,8 +124,7 @@ final class StreamHeartbeatLoad implements AutoCloseable {
                                         .filter(key -> !key.getInstanceId().equals(retriedId))
                                         .count();
             }
-            case UPDATE -> updates++;
-            case SUBSCRIPTION_REJECTED, FRAME_NOT_SET -> {}
+            case UPDATE, SUBSCRIPTION_REJECTED, FRAME_NOT_SET -> {}
         }
     }
 
@@ -185,14 +160,6 @@ final class StreamHeartbeatLoad implements AutoCloseable {
             loop.poll(1);
         }
         return heartbeats;
-    }
-
-    /// Only responds to pings.
-    void idle(int seconds) throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (System.nanoTime() < end) {
-            loop.poll(10);
-        }
     }
 
     /// Returns the number of connections that the server closed.
