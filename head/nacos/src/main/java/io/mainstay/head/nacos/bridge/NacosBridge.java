@@ -42,6 +42,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Polls a running Nacos, and reconciles each service of the configured namespaces with it. One
@@ -103,12 +104,13 @@ public final class NacosBridge implements AutoCloseable {
     // Confined to the polling thread.
     private long renewedNanos;
     private final Map<String, Long> failedNanos = new HashMap<>();
-    private boolean isPolling;
-    private long takeoverNanos;
+    private final Map<String, Takeover> takeovers = new HashMap<>();
 
-    /// The mirrors that Nacos has not listed since this node took over. They are kept for
-    /// [#RECOVERY_NANOS], because Nacos may have restarted just before.
-    private final Set<InstanceKey> inherited = new HashSet<>();
+    /// The start of this node's polling of a namespace.
+    ///
+    /// @param inherited the mirrors that Nacos has not listed since. They are kept for
+    ///     [#RECOVERY_NANOS], because Nacos may have restarted just before
+    private record Takeover(long nanos, Set<InstanceKey> inherited) {}
 
     private NacosBridge(HeadContext context) {
         NodeServices services = context.services();
@@ -201,13 +203,14 @@ public final class NacosBridge implements AutoCloseable {
 
     private void renewImported() {
         if (registry.isLeader(LEADER_KEY)) {
-            importedKeys().forEach(key -> registry.renew(key, 0));
+            namespaces().stream()
+                    .flatMap(this::importedKeys)
+                    .forEach(key -> registry.renew(key, 0));
         }
     }
 
-    private Stream<InstanceKey> importedKeys() {
-        return namespaces().stream()
-                .flatMap(namespace -> registry.directory(namespace).services().values().stream())
+    private Stream<InstanceKey> importedKeys(String namespace) {
+        return registry.directory(namespace).services().values().stream()
                 .filter(service -> registry.isKnown(ReadScope.of(service.name())))
                 .flatMap(
                         service ->
@@ -221,26 +224,9 @@ public final class NacosBridge implements AutoCloseable {
 
     private void poll() {
         if (!registry.isLeader(LEADER_KEY)) {
-            isPolling = false;
+            takeovers.clear();
             problems = List.of();
             return;
-        }
-        for (String namespace : namespaces()) {
-            CompletableFuture<Result<Result.Empty>> loaded = new CompletableFuture<>();
-            barrier.await(ReadScope.ofNamespace(namespace), Duration.ZERO, loaded::complete);
-            if (!loaded.join().isApplied()) {
-                LOG.warn("Cannot bridge namespace {}: {}", namespace, loaded.join().message());
-                isPolling = false;
-                return;
-            }
-        }
-        if (!isPolling) {
-            isPolling = true;
-            takeoverNanos = clock.nanoTime();
-            inherited.clear();
-            importedKeys().forEach(inherited::add);
-        } else if (clock.nanoTime() - takeoverNanos >= RECOVERY_NANOS) {
-            inherited.clear();
         }
         boolean isRenewing = clock.nanoTime() - renewedNanos >= RENEW_INTERVAL.toNanos();
         if (isRenewing) {
@@ -267,6 +253,12 @@ public final class NacosBridge implements AutoCloseable {
 
     private void reconcile(String namespace, boolean isRenewing)
             throws IOException, InterruptedException {
+        CompletableFuture<Result<Result.Empty>> loaded = new CompletableFuture<>();
+        barrier.await(ReadScope.ofNamespace(namespace), Duration.ZERO, loaded::complete);
+        if (!loaded.join().isApplied()) {
+            throw new IOException(loaded.join().message());
+        }
+        Set<InstanceKey> inherited = inheritedIn(namespace);
         Set<NacosServiceName> services = new LinkedHashSet<>(reconciler.peer().services(namespace));
         services.addAll(reconciler.catalog().services(namespace));
         for (NacosServiceName service : services) {
@@ -284,6 +276,21 @@ public final class NacosBridge implements AutoCloseable {
                 report(service, String.valueOf(failure.getMessage()));
             }
         }
+    }
+
+    private Set<InstanceKey> inheritedIn(String namespace) {
+        Takeover takeover =
+                takeovers.computeIfAbsent(
+                        namespace,
+                        _ ->
+                                new Takeover(
+                                        clock.nanoTime(),
+                                        importedKeys(namespace)
+                                                .collect(Collectors.toCollection(HashSet::new))));
+        if (clock.nanoTime() - takeover.nanos >= RECOVERY_NANOS) {
+            takeover.inherited.clear();
+        }
+        return takeover.inherited;
     }
 
     private void report(NacosServiceName service, String reason) {
