@@ -8,6 +8,9 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -26,6 +29,9 @@ final class RemoteReplicas {
 
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
+    /// Three quarters of a link's pending calls, so that a burst of writes leaves room for heartbeats and reads.
+    private static final int MAX_WRITES_PER_NODE = 768;
+
     /// The heap of a pending request, beside its payload.
     private static final int OVERHEAD_BYTES = 512;
 
@@ -40,6 +46,7 @@ final class RemoteReplicas {
     private final ReplicaLocator locator;
     private final LargeResponses largeResponses;
     private final AtomicLong pendingBytes = new AtomicLong();
+    private final Map<Integer, Semaphore> writePermits = new ConcurrentHashMap<>();
 
     RemoteReplicas(PeerRpc rpc, ReplicaLocator locator, LargeResponses largeResponses) {
         this.rpc = rpc;
@@ -82,7 +89,8 @@ final class RemoteReplicas {
                             "Request rejected: more than %d bytes of requests to other nodes are pending; retry."
                                     .formatted(MAX_PENDING_BYTES)));
         } else {
-            locator.locate(request.group(), node -> sendTo(node, request, timeoutMs, releasing));
+            locator.locate(
+                    request.group(), node -> sendIfAdmitted(node, request, timeoutMs, releasing));
         }
     }
 
@@ -92,6 +100,30 @@ final class RemoteReplicas {
         } catch (RuntimeException unreadable) {
             return new Result.Unknown<>(
                     "The request was executed, but its response is unreadable: " + unreadable);
+        }
+    }
+
+    private void sendIfAdmitted(
+            int node, ServiceRequest request, long timeoutMs, Consumer<Result<ByteBuffer>> done) {
+        Semaphore permits =
+                writePermits.computeIfAbsent(node, _ -> new Semaphore(MAX_WRITES_PER_NODE));
+        if (!(request instanceof ServiceRequest.Write)) {
+            sendTo(node, request, timeoutMs, done);
+        } else if (permits.tryAcquire()) {
+            sendTo(
+                    node,
+                    request,
+                    timeoutMs,
+                    result -> {
+                        permits.release();
+                        done.accept(result);
+                    });
+        } else {
+            done.accept(
+                    new Result.Rejected<>(
+                            Reason.NOT_LEADER,
+                            "Too many writes to %s are pending; retry later"
+                                    .formatted(rpc.transport().displayName(node))));
         }
     }
 

@@ -44,8 +44,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /// The only class that accesses non-public members of Kafka's raft engine. The constructor that
 /// takes a queue, a memory pool and a random source is package-private, and upstream defects
@@ -168,14 +169,26 @@ public final class EngineAccess {
         return controlRecords(client).lastVoterSet().voterIds();
     }
 
-    /// Like [#voters(KafkaRaftClient)], without an earlier replica of this node.
-    static Set<Integer> voters(KafkaRaftClient<?> client, ReplicaKey self) {
-        VoterSet latest = controlRecords(client).lastVoterSet();
-        Set<Integer> ids = latest.voterIds();
-        if (!ids.contains(self.id()) || latest.isVoter(self)) {
-            return ids;
-        }
-        return ids.stream().filter(id -> id != self.id()).collect(Collectors.toSet());
+    /// Like [#voters(KafkaRaftClient)], but sorted and without an earlier replica of this node. Every
+    /// status of a group has the list, so it is computed once per voter set.
+    static Supplier<List<Integer>> sortedVoters(KafkaRaftClient<?> client, ReplicaKey self) {
+        record Sorted(VoterSet source, List<Integer> ids) {}
+        AtomicReference<Sorted> last = new AtomicReference<>();
+        return () -> {
+            VoterSet latest = controlRecords(client).lastVoterSet();
+            Sorted sorted = last.get();
+            if (sorted == null || !sorted.source.equals(latest)) {
+                sorted =
+                        new Sorted(
+                                latest,
+                                latest.voterIds().stream()
+                                        .filter(id -> id != self.id() || latest.isVoter(self))
+                                        .sorted()
+                                        .toList());
+                last.set(sorted);
+            }
+            return sorted.ids;
+        };
     }
 
     /// Returns the offset of the latest voter set in the log, or -1 if it is the initial one.

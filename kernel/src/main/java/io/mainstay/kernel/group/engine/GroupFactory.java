@@ -191,7 +191,7 @@ record GroupFactory(
                 new ReadIndex(
                         group,
                         client,
-                        () -> EngineAccess.voters(client, self),
+                        EngineAccess.sortedVoters(client, self),
                         outbox,
                         rules,
                         incarnation);

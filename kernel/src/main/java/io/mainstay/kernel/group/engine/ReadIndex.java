@@ -35,7 +35,7 @@ final class ReadIndex {
 
     private final LocalGroup group;
     private final KafkaRaftClient<ByteBuffer> client;
-    private final Supplier<Set<Integer>> voters;
+    private final Supplier<List<Integer>> voters;
     private final RaftOutbox outbox;
     private final HoldRules rules;
     private final long incarnation;
@@ -47,7 +47,7 @@ final class ReadIndex {
     ReadIndex(
             LocalGroup group,
             KafkaRaftClient<ByteBuffer> client,
-            Supplier<Set<Integer>> voters,
+            Supplier<List<Integer>> voters,
             RaftOutbox outbox,
             HoldRules rules,
             long incarnation) {
@@ -71,13 +71,13 @@ final class ReadIndex {
 
     /// Whether this replica is the only voter. Any thread.
     boolean isOnlyVoter() {
-        Set<Integer> all = voters.get();
+        List<Integer> all = voters.get();
         return all.size() == 1 && all.contains(group.nodeId);
     }
 
     /// Ids of the voters, sorted. Any thread.
     List<Integer> voters() {
-        return voters.get().stream().sorted().toList();
+        return voters.get();
     }
 
     /// Advances the pending reads; returns the nanoseconds until the next call is due. This and all
@@ -176,7 +176,7 @@ final class ReadIndex {
         if (confirmed == null) {
             return;
         }
-        Set<Integer> current = voters.get();
+        List<Integer> current = voters.get();
         long count = confirmed.confirmedBy.stream().filter(current::contains).count();
         if (count >= rules.requiredConfirmations(current.size())) {
             round = null;
