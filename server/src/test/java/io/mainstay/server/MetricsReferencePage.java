@@ -73,8 +73,8 @@ final class MetricsReferencePage {
                 %s
                 ## Redis-compatible metrics
 
-                The admin port serves the names of `redis_exporter`. Clients and commands are those of one node. Every node has all
-                keys, so take the maximum of keys and memory over the nodes, not their sum.
+                The admin port serves the names of `redis_exporter`. Clients and commands are those of one node. Keys and memory are
+                those of its replicas: take their maximum on up to three nodes, and a third of their sum on more.
 
                 %s
                 ## ZooKeeper-compatible metrics

@@ -16,7 +16,7 @@ import java.util.Map;
 @Command(
         name = "limit",
         description =
-                "Sets the memory limit of all namespaces together. At the limit, databases with an eviction policy lose keys; if none can, writes are rejected.",
+                "Sets the memory limit of all keys on each node. At the limit, databases with an eviction policy lose keys; if none can, writes are rejected.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay redis limit 512MiB", "  mainstay redis limit auto"})
 final class SetRedisLimitCommand extends AdminCommand {

@@ -1,6 +1,7 @@
 package io.mainstay.it.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lettuce.core.RedisURI;
@@ -210,6 +211,12 @@ class RedisShardClientsTest {
         assertThat(run(cli, "-c", "-p", "" + port(), "INCR", "foo")).isEqualTo("1");
         assertThat(run(cli, "--cluster", "check", HOST + ":" + port()))
                 .contains("All nodes agree", "All 16384 slots covered", "1 keys in");
+    }
+
+    @Test
+    void scriptThatExcludesClustersIsRejected() {
+        assertThatThrownBy(() -> jedis().eval("#!lua flags=no-cluster\nreturn 1", 1, "key"))
+                .hasMessageContaining("'no-cluster' flag");
     }
 
     @Test

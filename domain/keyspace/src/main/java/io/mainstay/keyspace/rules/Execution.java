@@ -350,6 +350,11 @@ public final class Execution extends KeyspaceEditor {
         return this;
     }
 
+    /// Whether the namespace is split.
+    public boolean isConfined() {
+        return slot != HashSlots.ANY;
+    }
+
     public void setClients(ClusterClients current) {
         clients = current;
         returnable().setIndex(current.returnable());

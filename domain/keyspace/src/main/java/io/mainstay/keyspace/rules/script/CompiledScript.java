@@ -19,7 +19,7 @@ record CompiledScript(
 
     private static final int MAX_SOURCE_BYTES = 1 << 20;
 
-    /// The last three have no effect, because there are neither slots nor stale replicas.
+    /// No replica is stale, and a split namespace rejects the keys of other slots despite the last flag.
     static final Set<String> FLAGS =
             Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 

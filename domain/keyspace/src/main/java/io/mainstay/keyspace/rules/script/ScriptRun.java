@@ -73,6 +73,10 @@ final class ScriptRun {
     }
 
     Reply run(Arguments args, int keyCount) {
+        if (execution.isConfined() && script.flags().contains("no-cluster")) {
+            return new Reply.Failure(
+                    "ERR Can not run script on cluster, 'no-cluster' flag is set.");
+        }
         if (script.hasShebang() && !script.declaresNoWrites()) {
             if (isReadOnlyCommand) {
                 return new Reply.Failure(
