@@ -243,6 +243,47 @@ class RedisShardFaultsTest {
     }
 
     @Test
+    void recoveryFromSurvivorsThatMissedAMoveNeedsConsent() throws Exception {
+        try (var cluster = startWithBallast()) {
+            cluster.join();
+            for (int shards : List.of(8, 1)) {
+                RedisShards.cli(cluster.node(1), "split " + shards);
+                RedisShards.await(cluster.nodes(), shards);
+            }
+            RegistryShardProbe.awaitSpread(cluster, 8);
+            cluster.stop(4);
+            RedisShards.cli(cluster.node(1), "split 8");
+            RedisShards.await(cluster.running(), 8);
+        }
+        CliRunner.Result refused = new CliRunner(directory).run(Map.of(), recoverFrom("n1", "n4"));
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.toString())
+                .contains(
+                        "Nothing was changed: the Redis keys of namespace 'default'",
+                        "--lose-data");
+
+        run(recoverFrom("n1", "n2"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("merged"))) {
+            RedisShards.await(List.of(node), 8);
+            assertBallast(node);
+        }
+    }
+
+    private String[] recoverFrom(String first, String second) {
+        return new String[] {
+            "cluster",
+            "recover",
+            "--yes",
+            "--data",
+            path("merged/data"),
+            "--from",
+            path(first + "/data"),
+            "--from",
+            path(second + "/data")
+        };
+    }
+
+    @Test
     void upgradedClusterSpreadsAfterFinalize() throws Exception {
         String release = Release.V0_3_0.classpath();
         List<String> flags = List.of(NodeProcess.C1_ONLY_FLAG);

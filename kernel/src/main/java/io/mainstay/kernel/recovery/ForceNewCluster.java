@@ -6,6 +6,7 @@ import io.mainstay.kernel.cluster.MembersMachine;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.domain.RecoveryCheck;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.LogEntryCodec;
@@ -130,6 +131,24 @@ public final class ForceNewCluster {
             }
         }
         return new Inventory(directory.identity, logs, directory.readMeta(dataGroups).groups());
+    }
+
+    /// Passes the directory's replicas of some groups to the checks.
+    public static void check(
+            Platform platform, Journal journal, Set<Integer> groups, List<RecoveryCheck> checks)
+            throws IOException {
+        for (GroupStorage group : new ForceNewCluster(platform, journal).storageByGroup.values()) {
+            if (groups.contains(group.id())) {
+                for (RecoveryCheck check : checks) {
+                    check.inspect(
+                            GroupInfo.of(group.id()),
+                            machine -> {
+                                DirectoryUpgrade.replayInto(journal, group, List.of(machine));
+                                machine.publish(group.log().endOffset().offset());
+                            });
+                }
+            }
+        }
     }
 
     /// The kernel's state at the end of the log of `meta`.

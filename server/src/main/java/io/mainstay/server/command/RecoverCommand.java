@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ClusterRecovery;
 import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.RecoveryPlan;
@@ -89,6 +90,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     ClusterRecovery.inspect(
                             config, from.isEmpty() ? List.of(config.dataDir()) : from);
             printPlan(plan);
+            List<String> missingSlots =
+                    ClusterRecovery.findMissing(config, plan, ServerModules.MAINSTAY.domains());
+            missingSlots.forEach(loss -> print("- " + loss));
             if (dryRun || !yes) {
                 print("", "Nothing was changed. Repeat the command with --yes to recover.");
                 return ExitCode.OK;
@@ -97,11 +101,14 @@ public final class RecoverCommand implements Callable<Integer> {
                 requireOthersStopped(survivor);
             }
             List<Integer> lost = plan.lostGroups().stream().map(DataGroup::id).toList();
-            if (!lost.isEmpty() && !loseData) {
+            if (!(lost.isEmpty() && missingSlots.isEmpty()) && !loseData) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "Nothing was changed: raft groups %s would be lost. Name all surviving data directories with --from, restore a backup, or accept the loss with --lose-data"
-                                .formatted(lost));
+                        "Nothing was changed: %s would be lost. Name all surviving data directories with --from, restore a backup, or accept the loss with --lose-data"
+                                .formatted(
+                                        lost.isEmpty()
+                                                ? String.join(" and ", missingSlots)
+                                                : "raft groups " + lost));
             }
             RestoreVerifier.Contents contents =
                     from.isEmpty()

@@ -5,6 +5,8 @@ import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.domain.RecoveryCheck;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -25,7 +27,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Forms a new single-node cluster from stopped nodes, after the permanent loss of a majority.
 public final class ClusterRecovery {
@@ -68,6 +73,35 @@ public final class ClusterRecovery {
             }
         }
         return new RecoveryPlan(survivors);
+    }
+
+    /// Describes the sharded state that none of the plan's replicas has. Changes no content.
+    public static List<String> findMissing(
+            NodeConfig config, RecoveryPlan plan, List<DomainFactory> domains) throws IOException {
+        // The surviving replica of `meta` may be too old to know the shards.
+        Set<GroupKind> kinds =
+                Stream.concat(
+                                plan.dataGroups().ids().stream(),
+                                plan.survivors().stream()
+                                        .flatMap(each -> each.inventory().logs().keySet().stream()))
+                        .map(GroupKind::of)
+                        .collect(Collectors.toSet());
+        List<RecoveryCheck> checks =
+                domains.stream()
+                        .flatMap(domain -> domain.recoveryCheck().stream())
+                        .filter(check -> kinds.contains(check.shardKind()))
+                        .toList();
+        if (checks.isEmpty()) {
+            return List.of();
+        }
+        for (Survivor survivor : plan.survivors()) {
+            Platform platform = RealPlatform.at(survivor.directory());
+            try (Closeable lock = lock(survivor.directory(), platform);
+                    SegmentedJournal journal = openJournal(config, platform)) {
+                ForceNewCluster.check(platform, journal, plan.groupsFrom(survivor), checks);
+            }
+        }
+        return checks.stream().flatMap(check -> check.losses().stream()).toList();
     }
 
     private static String clusterOf(Survivor survivor) {

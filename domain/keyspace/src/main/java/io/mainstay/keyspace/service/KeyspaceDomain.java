@@ -10,6 +10,7 @@ import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.domain.RecoveryCheck;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -23,6 +24,7 @@ import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.placement.GroupUsage;
 import io.mainstay.keyspace.placement.KeyGroups;
+import io.mainstay.keyspace.placement.KeyRecoveryCheck;
 import io.mainstay.keyspace.placement.PlacedKeyGroups;
 import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
@@ -34,6 +36,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +63,17 @@ public final class KeyspaceDomain implements Domain {
     }
 
     public static DomainFactory factory() {
-        return KeyspaceDomain::new;
+        return new DomainFactory() {
+            @Override
+            public Optional<RecoveryCheck> recoveryCheck() {
+                return Optional.of(new KeyRecoveryCheck());
+            }
+
+            @Override
+            public Domain open(DomainContext context) {
+                return new KeyspaceDomain(context);
+            }
+        };
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.domain.RecoveryCheck;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
@@ -32,6 +33,7 @@ import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.balance.ClientLoad;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
+import io.mainstay.registry.shard.RegistryRecoveryCheck;
 import io.mainstay.registry.shard.ShardContext;
 
 import java.time.Duration;
@@ -85,6 +87,11 @@ public final class RegistryDomain implements Domain {
                                     TcpProbe.NETWORKS_KEY,
                                     TcpProbe.NETWORKS_KEY + ": " + invalid.getMessage()));
                 }
+            }
+
+            @Override
+            public Optional<RecoveryCheck> recoveryCheck() {
+                return Optional.of(new RegistryRecoveryCheck());
             }
 
             @Override

@@ -130,10 +130,22 @@ final class SlotMover implements AutoCloseable {
                     .thenCompose(
                             isCopied -> record(new ShardMapCommand.Decide(move.id(), isCopied)));
         }
-        return settle(move.source(), move.id(), !isCommitted)
+        return (isCommitted ? isAtTarget(move) : CompletableFuture.completedFuture(false))
+                .thenCompose(isAtTarget -> settle(move.source(), move.id(), !isAtTarget))
                 .thenCompose(_ -> settle(isCommitted ? move.target() : null, move.id(), true))
                 .thenCompose(_ -> record(new ShardMapCommand.End(move.id())))
                 .thenApply(_ -> isCommitted);
+    }
+
+    /// False if the target was lost or recovered from an old replica. The source then has the only copy.
+    private CompletableFuture<Boolean> isAtTarget(SlotMove move) {
+        return groups().contains(move.target())
+                ? replicas.read(move.target(), REPORT, true)
+                        .thenApply(
+                                report ->
+                                        move.slots().stream()
+                                                .allMatch(report.ownership()::isReadable))
+                : CompletableFuture.completedFuture(false);
     }
 
     private List<Integer> shards() {
