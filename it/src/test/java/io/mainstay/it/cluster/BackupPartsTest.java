@@ -8,6 +8,7 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.it.cluster.CrossGroupLoad.Progress;
+import io.mainstay.it.redis.RedisShards;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -44,12 +45,14 @@ class BackupPartsTest {
     @BeforeAll
     static void backUpUnderLoad(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.embedded(home, 4)) {
+            RegistryShardProbe.awaitSpread(cluster, 8);
             originalCluster = CliJson.member(cluster.awaitBalanced(), "cluster");
             TestNode node = cluster.node(2);
             new QueueBacklog(node.amqpPort()).close();
             try (Jedis redis = redis(node)) {
                 redis.set("key", "value");
             }
+            RedisShards.await(cluster.nodes(), 1);
             for (int i = 0; i < SERVICES; i++) {
                 String instance = HeartbeatingClient.instance("APP" + i, "instance-" + i, 3_600);
                 assertThat(
@@ -113,6 +116,7 @@ class BackupPartsTest {
             assertThat(redis.get("key")).isEqualTo("value");
         }
         for (int i = 0; i < SERVICES; i++) {
+            assertThat(RegistryShardProbe.count(node, "/APP" + i)).isOne();
             assertThat(TestHttp.get(node.eurekaUrl() + "apps/APP" + i).body())
                     .contains("instance-" + i);
         }

@@ -94,7 +94,14 @@ class RegistryShardCacheTest {
         assertThat(metric(edge, "held")).isBetween(1L, 4L);
         assertThat(TestHttp.call("DELETE", edge.eurekaUrl() + "apps/SVC3/moved", "").status())
                 .isEqualTo(200);
+
+        // A client that changes nodes must learn of a removal from before the namespace was loaded.
+        assertThat(new EurekaTestClient(host.eurekaUrl()).register("SVC7", "departed", 900))
+                .isEqualTo(204);
+        assertThat(TestHttp.call("DELETE", host.eurekaUrl() + "apps/SVC7/departed", "").status())
+                .isEqualTo(200);
         assertThat(count(edge, "")).isEqualTo(SERVICES);
+        assertThat(fetch(edge, "/delta").body()).contains("departed");
     }
 
     private static void routesTheFirstRequest(NodeProcess host, NodeProcess edge) throws Exception {

@@ -128,13 +128,17 @@ public final class EvictionDecider {
         ticked = true;
         lastTick = now;
         if (lateNanos > STALL_THRESHOLD_MS * NANOS) {
-            for (ServiceLeases service : services) {
-                service.byInstanceId().values().forEach(slot -> slot.creditStall(lateNanos, now));
-            }
+
             peers.onLocalStall(lateNanos);
+        }
+        if (peers.stalls.isDue(now)) {
+            peers.stalls.credit(now, services);
         }
         Set<Integer> lostNodes = peers.expireLostNodes(now, services);
         Counts counts = count(now, services);
+        if (counts.localCounts().missing() > 0 && peers.stalls.credit(now, services)) {
+            counts = count(now, services);
+        }
         boolean maySuspend = enabled && maySuspend(counts);
         List<HostLiveness> hosts =
                 maySuspend || enabled && suspendedElsewhere ? hosts(now, services) : List.of();

@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 public final class LeaseTable implements AppliedChanges.Sink {
 
     private final LongSupplier nanoTime;
+    private final AtomicLong servicesVersion = new AtomicLong();
     private final Set<InstanceKey> persistent = ConcurrentHashMap.newKeySet();
     private final ConcurrentHashMap<InstanceKey, LeaseSlot> slots = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceName, ServiceLeases> services =
@@ -94,6 +95,9 @@ public final class LeaseTable implements AppliedChanges.Sink {
                         name ->
                                 new ServiceLeases(
                                         name, new ConcurrentSkipListMap<>(), new AtomicLong()));
+        if (service.byInstanceId().isEmpty()) {
+            servicesVersion.incrementAndGet();
+        }
         service.byInstanceId().put(key.instanceId(), slot);
         service.version().incrementAndGet();
         if (existing != null) {
@@ -111,6 +115,7 @@ public final class LeaseTable implements AppliedChanges.Sink {
             service.version().incrementAndGet();
             if (service.byInstanceId().isEmpty()) {
                 services.remove(name);
+                servicesVersion.incrementAndGet();
             }
         }
     }
@@ -131,6 +136,11 @@ public final class LeaseTable implements AppliedChanges.Sink {
     public Collection<LeaseSlot> of(ServiceName name) {
         ServiceLeases service = services.get(name);
         return service == null ? List.of() : service.byInstanceId().values();
+    }
+
+    /// Grows after each change of [#services].
+    public long servicesVersion() {
+        return servicesVersion.get();
     }
 
     /// Returns all services, sorted by name.

@@ -26,6 +26,7 @@ public final class PeerHeartbeatTracker {
     /// twice a second.
     public static final long PEER_TIMEOUT_MS = 2_000;
 
+    final StallCredits stalls = new StallCredits();
     private final TreeMap<Integer, PeerState> peers = new TreeMap<>();
     private final TreeMap<Integer, PeerClockConverter> clocks = new TreeMap<>();
 
@@ -89,19 +90,13 @@ public final class PeerHeartbeatTracker {
     }
 
     /// Credits the clients of `node`, which could not renew their leases for `stallNanos`.
-    public void onPeerStall(
-            int node, long stallNanos, long now, Collection<ServiceLeases> services) {
-        for (ServiceLeases service : services) {
-            for (LeaseSlot slot : service.byInstanceId().values()) {
-                if (slot.node() == node) {
-                    slot.creditStall(stallNanos, now);
-                }
-            }
-        }
+    public void onPeerStall(int node, long stallNanos) {
+        stalls.addPeer(node, stallNanos);
     }
 
     /// Discounts a stall of this node, during which it could not receive batches.
     void onLocalStall(long nanos) {
+        stalls.addLocal(nanos);
         peers.replaceAll(
                 (_, peer) ->
                         new PeerState(

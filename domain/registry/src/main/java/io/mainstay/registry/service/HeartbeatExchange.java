@@ -271,7 +271,7 @@ final class HeartbeatExchange {
                         .toList();
         peers.onBatch(node, arrived, sentAt, batch.complete(), batch.counts(), hosts);
         if (batch.stalledMs() > 0) {
-            peers.onPeerStall(node, batch.stalledMs() * NANOS, arrived, table.services());
+            peers.onPeerStall(node, batch.stalledMs() * NANOS);
         }
         for (SessionEnd end : batch.sessionEnds()) {
             sessionEndListener.onSessionEnded(

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -60,6 +61,12 @@ final class LeaseManager {
     private final ConcurrentHashMap<Integer, Boolean> ledGroups = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final PendingSessionEvictions pendingEvictions;
+    private final AtomicLong gainedLeaderships = new AtomicLong();
+
+    // Confined to the ticker thread.
+    private final List<ServiceLeases> ledServices = new ArrayList<>();
+    private long ledServicesVersion;
+
     private volatile ProtectionView protection;
     private volatile @Nullable HeartbeatExchange exchange;
 
@@ -186,6 +193,7 @@ final class LeaseManager {
             }
         }
         ledGroups.put(group, true);
+        gainedLeaderships.incrementAndGet();
         HeartbeatExchange currentExchange = exchange;
         if (currentExchange != null && !currentExchange.isSingleNode()) {
             // The previous leader may be down, in which case its clients are backing off.
@@ -247,20 +255,26 @@ final class LeaseManager {
                 .filter(end -> isLeader(ServiceName.of(end.key())))
                 .forEach(this::evictEnded);
         decider.setEnabled(protectionEnabled);
-        List<ServiceLeases> services = new ArrayList<>();
-        for (ServiceLeases service : table.services()) {
-            if (isLeader(service.name())) {
-                services.add(service);
-            }
-        }
+        updateLedServices();
         long now = clock.nanoTime();
-        EvictionDecider.Decision decision = decider.tick(now, services);
+        EvictionDecider.Decision decision = decider.tick(now, ledServices);
         for (EvictionLogAggregator.Line line : logAggregator.tick(now, decision)) {
             LOG.atLevel(line.warning() ? Level.WARN : Level.INFO).log(line.text());
         }
         decision.evictions().forEach(this::evict);
         decision.probes().forEach(this::startProbe);
         publishStatus(decision, now);
+    }
+
+    /// A node of a large cluster leads few of the services that it holds, so most ticks skip the others.
+    private void updateLedServices() {
+        long version = table.servicesVersion() + gainedLeaderships.get();
+        if (version != ledServicesVersion) {
+            ledServicesVersion = version;
+            ledServices.clear();
+            ledServices.addAll(table.services());
+        }
+        ledServices.removeIf(service -> !isLeader(service.name()));
     }
 
     private void evict(LeaseSlot slot) {

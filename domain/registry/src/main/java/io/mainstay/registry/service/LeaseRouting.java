@@ -23,6 +23,14 @@ final class LeaseRouting {
     /// By slot. Confined to the lease ticker.
     private final Map<Integer, RegistryShards.SlotTerm> terms = new HashMap<>();
 
+    /// The last result of [#leaders], and its inputs.
+    private record Routes(
+            Map<Integer, Integer> owners,
+            Map<Integer, Integer> byGroup,
+            Map<Integer, Integer> byUnit) {}
+
+    private volatile Routes routes = new Routes(Map.of(), Map.of(), Map.of());
+
     LeaseRouting(RegistryGroups groups, RegistryShards shards) {
         this.groups = groups;
         this.shards = shards;
@@ -48,7 +56,19 @@ final class LeaseRouting {
 
     /// Returns the leader by unit; -1 if there is none.
     Map<Integer, Integer> leaders() {
-        return withSlots(groups.leaders(), shards::leaderOf);
+        Map<Integer, Integer> owners = movedSlots();
+        Map<Integer, Integer> byGroup = groups.leaders();
+        owners.values().forEach(shard -> byGroup.computeIfAbsent(shard, shards::leaderOf));
+        Routes last = routes;
+        if (!last.owners.equals(owners) || !last.byGroup.equals(byGroup)) {
+            Map<Integer, Integer> byUnit = new HashMap<>(byGroup);
+            owners.forEach(
+                    (slot, shard) ->
+                            byUnit.put(FIRST_SLOT_UNIT + slot, byGroup.getOrDefault(shard, -1)));
+            last = new Routes(owners, byGroup, byUnit);
+            routes = last;
+        }
+        return last.byUnit;
     }
 
     /// Like [#leaders], but also returns -1 if this node has lost contact with the leader.

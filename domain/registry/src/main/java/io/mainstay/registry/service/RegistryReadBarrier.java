@@ -113,8 +113,12 @@ public final class RegistryReadBarrier {
 
     private boolean isCurrent(RaftGroup group, Duration maxAge) {
         ReadBarrier barrier = barrierOf(group);
-        // The only replica cannot fall behind once it has replayed its log.
-        return group.isReplicated() ? barrier.isConfirmedWithin(maxAge) : barrier.hasCaughtUp();
+        // The only replica cannot fall behind once it has replayed its log. A sole voter can: an
+        // observer
+        // may apply and acknowledge a write first.
+        return group.isReplicated() || shards.hasPeers()
+                ? barrier.isConfirmedWithin(maxAge)
+                : barrier.hasCaughtUp();
     }
 
     /// Returns the Unix time of the service's raft group, on which all nodes agree within milliseconds.

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 /// callbacks run on any thread.
 public final class RegistrySession {
 
+    /// While changes are pending, frames renew at most this often. A burst would take quadratic time.
+    private static final long BURST_RENEWAL_NANOS = 50_000_000;
+
     private final RegistrySessionManager manager;
     private final LeaseHolder holder;
     private final String secret;
@@ -38,6 +41,7 @@ public final class RegistrySession {
     // Guarded by this.
     private @Nullable RegistrySessionConnection connection;
     private long closedAt;
+    private long renewedAt;
     private boolean draining;
     private boolean ended;
 
@@ -57,6 +61,7 @@ public final class RegistrySession {
         this.namespace = namespace;
         this.owner = owner;
         this.terms = terms;
+        this.renewedAt = manager.nanoTime() - BURST_RENEWAL_NANOS;
         this.connection = connection;
     }
 
@@ -99,6 +104,11 @@ public final class RegistrySession {
         List<InstanceKey> lost = List.of();
         List<InstanceRegistration> awaitingStatus = new ArrayList<>();
         synchronized (this) {
+            long now = manager.nanoTime();
+            if (pending.size() > 1 && now - renewedAt < BURST_RENEWAL_NANOS) {
+                return lost;
+            }
+            renewedAt = now;
             ClientOrigin from = origin();
             for (InstanceKey key : desired.keySet()) {
                 if (manager.isHeldBy(key, this)

@@ -22,7 +22,8 @@ import java.util.SortedMap;
 /// The messages with which a node follows slots of which it has no replica.
 ///
 /// The node pulls *rounds* from the shard's leader. A round brings all that the node watches to one
-/// revision, and has one or more pages. After any failure the node starts a new session.
+/// revision, and has one or more pages. The node repeats a request that has failed, so a
+/// slow leader does not have to send everything again.
 final class FeedProtocol {
     private static final StringPool STRINGS = new StringPool();
 
@@ -46,7 +47,7 @@ final class FeedProtocol {
 
     private FeedProtocol() {}
 
-    /// @param sequence counts the session's requests; 0 opens it
+    /// @param sequence counts the session's requests; 0 opens it, and is never repeated
     /// @param isLinearizable whether the leader confirms its term first
     /// @param slots all that the node follows in this group; none to get the round's next page
     @Encoded
@@ -61,13 +62,21 @@ final class FeedProtocol {
     record SlotWatches(int slot, boolean isNew, List<ReadScope> added, List<ReadScope> removed) {}
 
     /// @param revisions by slot. A slot that is missing is not served, and must be requested as new
+    /// @param removals the recent ones of newly watched namespaces; they follow all updates
     /// @param map the leader's, if a slot is missing. The node's replica of `meta` may be stuck
     @Encoded
     record FeedPage(
             Map<Integer, Long> revisions,
             List<ServiceUpdate> updates,
+            List<Removal> removals,
             boolean isLast,
-            @Nullable ShardMap map) {}
+            @Nullable ShardMap map) {
+        /// The response if the leader does not have the session.
+        static final FeedPage NO_SESSION = new FeedPage(Map.of(), List.of(), List.of(), true, null);
+    }
+
+    /// A Eureka client that comes from another node needs it in its delta.
+    record Removal(RegisteredInstance instance, long atMs) {}
 
     /// A service's entry in the directory.
     ///

@@ -112,6 +112,7 @@ final class FeedRound {
             }
         }
         cache.merge(updates);
+        cache.addPastRemovals(page.removals());
         requested.forEach(
                 (slot, sent) -> {
                     Long revision = page.revisions().get(slot.number);

@@ -13,6 +13,7 @@ import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.state.ServiceSettingsTable;
 import io.mainstay.registry.state.SlotOwnership;
+import io.mainstay.registry.view.RegistryViews;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,10 @@ import java.util.stream.Stream;
 
 /// Serves the [FeedProtocol] from one replica. Thread-safe.
 final class FeedServer {
-    private static final long SESSION_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long SESSION_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
     private final Replica<RegistryMachine, Result<Long>> replica;
+    private final RegistryViews views;
     private final PeerRpc rpc;
     private final Clock clock;
 
@@ -39,7 +41,12 @@ final class FeedServer {
     private ServiceSettingsTable settings = ServiceSettingsTable.EMPTY;
     private SlotOwnership ownership = SlotOwnership.NONE;
 
-    FeedServer(Replica<RegistryMachine, Result<Long>> replica, PeerRpc rpc, Clock clock) {
+    FeedServer(
+            Replica<RegistryMachine, Result<Long>> replica,
+            RegistryViews views,
+            PeerRpc rpc,
+            Clock clock) {
+        this.views = views;
         this.replica = replica;
         this.rpc = rpc;
         this.clock = clock;
@@ -64,15 +71,12 @@ final class FeedServer {
             return LeaderCalls.notLeader(replica.id());
         }
         if (request.sequence() == 0) {
-            sessions.put(request.node(), new FeedSession(request.session()));
+            sessions.put(request.node(), new FeedSession(request.session(), views));
         }
         FeedSession session = sessions.get(request.node());
-        if (session == null
-                || session.id != request.session()
-                || session.nextSequence != request.sequence()) {
-            return new Result.Rejected<>(Result.Kind.UNAVAILABLE, "The session has ended");
+        if (session == null || session.id != request.session()) {
+            return new Result.Applied<>(FeedPage.NO_SESSION);
         }
-        session.nextSequence++;
         session.pulledAt = clock.nanoTime();
         settings = replica.machine().settings();
         return new Result.Applied<>(session.pull(request, replica.machine()));

@@ -4,6 +4,7 @@ import io.mainstay.common.memory.HeapSize;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.shard.FeedProtocol.DirectoryEntry;
 import io.mainstay.registry.shard.FeedProtocol.FeedPage;
@@ -14,6 +15,7 @@ import io.mainstay.registry.state.InstanceSize;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.state.SlotOwnership;
 import io.mainstay.registry.state.SlotStore;
+import io.mainstay.registry.view.RegistryViews;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +39,16 @@ final class FeedSession {
     private static final long PAGE_BYTES = 512 << 10;
 
     final long id;
-    long nextSequence;
+
     long pulledAt;
+    private final RegistryViews views;
+    private long nextSequence;
+    private FeedPage lastPage = FeedPage.NO_SESSION;
     private boolean isNotified;
     private final Map<Integer, Set<ReadScope>> watchesBySlot = new TreeMap<>();
     private final Map<ServiceName, Unsent> unsent = new LinkedHashMap<>();
     private final Deque<ServiceUpdate> round = new ArrayDeque<>();
+    private final Deque<FeedProtocol.Removal> removals = new ArrayDeque<>();
     private Map<Integer, Long> revisions = Map.of();
 
     /// The instances to send with a service's directory entry.
@@ -51,7 +57,8 @@ final class FeedSession {
         final Set<String> ids = new TreeSet<>();
     }
 
-    FeedSession(long id) {
+    FeedSession(long id, RegistryViews views) {
+        this.views = views;
         this.id = id;
     }
 
@@ -86,11 +93,16 @@ final class FeedSession {
 
     /// Runs on the machine's apply thread.
     FeedPage pull(Pull request, RegistryMachine machine) {
+        if (request.sequence() != nextSequence) {
+            return request.sequence() == nextSequence - 1 ? lastPage : FeedPage.NO_SESSION;
+        }
+        nextSequence++;
         if (!request.slots().isEmpty()) {
             updateWatches(request.slots(), machine.slots());
             startRound(machine);
         }
-        return nextPage();
+        lastPage = nextPage();
+        return lastPage;
     }
 
     private void updateWatches(List<SlotWatches> slots, SlotStore store) {
@@ -123,6 +135,24 @@ final class FeedSession {
                     newNamespacesBySlot
                             .getOrDefault(SlotOwnership.slotOf(name), Set.of())
                             .contains(name.namespace());
+        }
+        queueRemovals(newNamespacesBySlot);
+    }
+
+    private void queueRemovals(Map<Integer, Set<String>> namespacesBySlot) {
+        for (String namespace :
+                namespacesBySlot.values().stream().flatMap(Set::stream).distinct().toList()) {
+            for (RegistryView.Change change : views.view(namespace).recent()) {
+                if (change.kind() == RegistryView.Kind.DELETED
+                        && namespacesBySlot
+                                .getOrDefault(
+                                        SlotOwnership.slotOf(
+                                                ServiceName.of(change.instance().key())),
+                                        Set.of())
+                                .contains(namespace)) {
+                    removals.add(new FeedProtocol.Removal(change.instance(), change.atMs()));
+                }
+            }
         }
     }
 
@@ -197,6 +227,11 @@ final class FeedSession {
                                 false));
             }
         }
-        return new FeedPage(revisions, page, round.isEmpty(), null);
+        List<FeedProtocol.Removal> recent = new ArrayList<>();
+        while (!removals.isEmpty() && bytes < PAGE_BYTES) {
+            recent.add(removals.remove());
+            bytes += InstanceSize.of(recent.getLast().instance(), null);
+        }
+        return new FeedPage(revisions, page, recent, round.isEmpty() && removals.isEmpty(), null);
     }
 }

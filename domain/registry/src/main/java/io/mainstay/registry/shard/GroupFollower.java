@@ -42,6 +42,11 @@ final class GroupFollower {
     private long session;
     private long sequence;
     private @Nullable FeedRound round;
+
+    /// The round's request that has no response yet.
+    private @Nullable Pull pull;
+
+    private boolean hasPullFailed;
     private @Nullable Confirmation localRead;
     private boolean hasChanged;
     private long pollAt;
@@ -106,7 +111,7 @@ final class GroupFollower {
     }
 
     private List<CachedSlot> slots() {
-        return cache.slots.stream().filter(slot -> slot.group == group).toList();
+        return cache.slotsIn(group);
     }
 
     private void completeWaiters(CachedSlot slot, List<Runnable> actions) {
@@ -181,8 +186,17 @@ final class GroupFollower {
 
     private void startRound(List<CachedSlot> slots, List<Runnable> actions) {
         long now = context.nanoTime();
-        if (round != null && now - pulledAt > MAX_WAIT_NANOS) {
-            endSession();
+        if (round != null && pull != null) {
+            if (hasPullFailed ? now - pullAt < 0 : now - pulledAt < MAX_WAIT_NANOS) {
+                return;
+            }
+            if (pull.sequence() > 0 && slots.stream().anyMatch(slot -> slot.isSubscribed)) {
+                actions.add(send(round, pull));
+                return;
+            }
+            round = null;
+            pull = null;
+            slots().forEach(cache::unsubscribe);
         }
         boolean isLinearizable =
                 now - pollAt >= 0
@@ -192,10 +206,7 @@ final class GroupFollower {
                                                 !slot.isSubscribed
                                                         || !slot.added.isEmpty()
                                                         || !slot.waiters.isEmpty());
-        if (round != null
-                || slots.isEmpty()
-                || now - pullAt < 0
-                || !(isLinearizable || hasChanged)) {
+        if (slots.isEmpty() || now - pullAt < 0 || !(isLinearizable || hasChanged)) {
             return;
         }
         if (slots.stream().noneMatch(slot -> slot.isSubscribed)) {
@@ -203,7 +214,8 @@ final class GroupFollower {
             sequence = 0;
         }
         hasChanged = false;
-        pollAt = isLinearizable ? now + POLL_NANOS : pollAt;
+        // All groups are polled together, so that their requests share packets and wake-ups.
+        pollAt = isLinearizable ? now + POLL_NANOS - Math.floorMod(now, POLL_NANOS) : pollAt;
         FeedRound started =
                 new FeedRound(
                         cache,
@@ -222,6 +234,12 @@ final class GroupFollower {
                         sequence++,
                         isLinearizable,
                         watches);
+        return send(current, request);
+    }
+
+    private Runnable send(FeedRound current, Pull request) {
+        pull = request;
+        hasPullFailed = false;
         pulledAt = context.nanoTime();
         return () ->
                 context.runtime()
@@ -230,13 +248,15 @@ final class GroupFollower {
                                 group,
                                 FeedProtocol.PULL,
                                 request,
-                                result -> context.execute(() -> onResponse(current, result)));
+                                result ->
+                                        context.execute(
+                                                () -> onResponse(current, request, result)));
     }
 
-    private void onResponse(FeedRound current, Result<FeedPage> result) {
+    private void onResponse(FeedRound current, Pull request, Result<FeedPage> result) {
         Runnable next = this::run;
         synchronized (cache) {
-            if (!current.equals(round)) {
+            if (!request.equals(pull)) {
                 return;
             }
             if (result instanceof Result.Applied<FeedPage>(FeedPage page)) {
@@ -249,20 +269,15 @@ final class GroupFollower {
                 }
                 if (page.isLast()) {
                     round = null;
+                    pull = null;
                 } else {
                     next = preparePull(current, false, List.of());
                 }
             } else {
-                endSession();
+                hasPullFailed = true;
+                pullAt = context.nanoTime() + RETRY_NANOS;
             }
         }
         next.run();
-    }
-
-    /// An established session is replaced at once, since its leader has probably changed.
-    private void endSession() {
-        round = null;
-        pullAt = context.nanoTime() + (sequence > 1 ? 0 : RETRY_NANOS);
-        slots().forEach(cache::unsubscribe);
     }
 }

@@ -137,7 +137,12 @@ public final class RegistryShards implements AutoCloseable {
         fullNodes = tracker;
         servers =
                 replicas.perReplica(
-                        replica -> new FeedServer(replica, node.rpc(), node.platform().clock()));
+                        replica ->
+                                new FeedServer(
+                                        replica,
+                                        local.views(),
+                                        node.rpc(),
+                                        node.platform().clock()));
         replicas.onReplica(
                 replica ->
                         () -> {
@@ -199,7 +204,8 @@ public final class RegistryShards implements AutoCloseable {
     private FeedProtocol.FeedPage withMapIfNeeded(
             FeedProtocol.Pull request, FeedProtocol.FeedPage page) {
         return page.revisions().size() < request.slots().size()
-                ? new FeedProtocol.FeedPage(page.revisions(), page.updates(), page.isLast(), map())
+                ? new FeedProtocol.FeedPage(
+                        page.revisions(), page.updates(), page.removals(), page.isLast(), map())
                 : page;
     }
 
@@ -240,7 +246,7 @@ public final class RegistryShards implements AutoCloseable {
             return;
         }
         for (CachedSlot slot : cache.slots) {
-            slot.group = context().homes().get().groupOfSlot(slot.number);
+            cache.assign(slot, context().homes().get().groupOfSlot(slot.number));
             var home = Objects.requireNonNull(replicas.local(slot.group));
             slot.source = home.machine();
             slot.settings = home.machine().settings();
@@ -310,8 +316,7 @@ public final class RegistryShards implements AutoCloseable {
         for (CachedSlot slot : cache.slots) {
             int owner = ownerOf(slot.number);
             if (slot.group != owner) {
-                slot.group = owner;
-                cache.unsubscribe(slot);
+                cache.assign(slot, owner);
             }
             Optional<RegistryMachine> machine =
                     serving.computeIfAbsent(
@@ -361,6 +366,10 @@ public final class RegistryShards implements AutoCloseable {
                             .toList(),
                     (isShort ? MIN_IDLE : cacheIdle).toNanos());
         }
+    }
+
+    public boolean hasPeers() {
+        return !context().rpc().transport().others().isEmpty();
     }
 
     /// Whether the cluster has shards. The methods below need that, except for [#heapBytes] and [#excess].

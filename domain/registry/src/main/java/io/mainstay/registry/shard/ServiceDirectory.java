@@ -7,8 +7,9 @@ import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceSummary;
 import io.mainstay.registry.shard.CachedSlot.CachedService;
 import io.mainstay.registry.shard.FeedProtocol.DirectoryEntry;
-import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.view.RegistryViews;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,11 @@ public final class ServiceDirectory {
     private Map<String, List<DirectoryEntry>> pulled = Map.of();
 
     private long version;
+
+    /// The last result of [#of], which each status's metric asks for.
+    private volatile @Nullable Built built;
+
+    private record Built(long version, long sequence, RegistryView view) {}
 
     /// The services of a namespace at one moment.
     private record Listing(List<ServiceInstancesView> attached, List<DirectoryEntry> pulled) {
@@ -79,6 +85,20 @@ public final class ServiceDirectory {
 
     /// See [ServiceRegistry#directory].
     public RegistryView of(String namespace) {
+        long cacheVersion = cache.version();
+        long sequence = views.view(namespace).sequence();
+        Built last = built;
+        if (last == null
+                || last.version != cacheVersion
+                || last.sequence != sequence
+                || !last.view.namespace().equals(namespace)) {
+            last = new Built(cacheVersion, sequence, build(namespace));
+            built = last;
+        }
+        return last.view;
+    }
+
+    private RegistryView build(String namespace) {
         Listing listing = list(namespace);
         SortedMap<String, ServiceInstancesView> services = new TreeMap<>();
         SortedMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>();
@@ -143,10 +163,8 @@ public final class ServiceDirectory {
     public SortedMap<String, String> settings(ServiceName name) {
         CachedSlot slot = cache.slotOf(name);
         synchronized (cache) {
-            if (slot.source instanceof RegistryMachine machine) {
-                return machine.hasMovedSlots()
-                        ? slot.settings.of(name)
-                        : machine.settings().of(name);
+            if (slot.isAttached()) {
+                return slot.settings.of(name);
             }
             return slot.directory.get(name) instanceof CachedService service
                     ? service.entry().settings()

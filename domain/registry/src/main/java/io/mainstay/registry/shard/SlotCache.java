@@ -11,6 +11,7 @@ import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceSummary;
@@ -25,10 +26,14 @@ import io.mainstay.registry.state.SlotOwnership;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -58,6 +63,7 @@ final class SlotCache {
     private final AtomicLong heapBytes = new AtomicLong();
     private final AtomicLong version = new AtomicLong();
     private long reservedBytes;
+    private final Map<Integer, List<CachedSlot>> slotsByGroup = new HashMap<>();
 
     SlotCache(LocalRegistry local, Clock clock, MemoryTree tree) {
         this.local = local;
@@ -73,6 +79,17 @@ final class SlotCache {
 
     List<CachedSlot> slotsOf(ReadScope scope) {
         return scope.isWithinService() ? List.of(slotOf(scope.serviceName())) : slots;
+    }
+
+    List<CachedSlot> slotsIn(int group) {
+        return slotsByGroup.computeIfAbsent(
+                group, _ -> slots.stream().filter(slot -> slot.group == group).toList());
+    }
+
+    void assign(CachedSlot slot, int group) {
+        slot.group = group;
+        slotsByGroup.clear();
+        unsubscribe(slot);
     }
 
     /// Returns the heap beside that of the local replicas.
@@ -298,6 +315,25 @@ final class SlotCache {
         update.publish();
     }
 
+    /// Records the removals from before this node has loaded their namespace.
+    void addPastRemovals(List<FeedProtocol.Removal> removals) {
+        Map<String, List<AppliedChanges.Entry>> byNamespace = new TreeMap<>();
+        for (FeedProtocol.Removal removal : removals) {
+            InstanceKey key = removal.instance().key();
+            if (!slotOf(ServiceName.of(key)).isKnown(ReadScope.ofNamespace(key.namespace()))
+                    && local.views().instance(key).isEmpty()) {
+                byNamespace
+                        .computeIfAbsent(key.namespace(), _ -> new ArrayList<>())
+                        .add(
+                                new AppliedChanges.Entry(
+                                        RegistryView.Kind.DELETED,
+                                        removal.instance(),
+                                        removal.atMs()));
+            }
+        }
+        byNamespace.forEach(local.views()::addPastChanges);
+    }
+
     private static List<RegisteredInstance> merged(
             CachedSlot slot, List<RegisteredInstance> before, ServiceUpdate service) {
         Set<String> replaced = new HashSet<>(service.removed());
@@ -318,17 +354,20 @@ final class SlotCache {
 
     /// Ends the watches that were not used for this long, and drops their instances.
     void dropIdle(List<CachedSlot> some, long idleNanos) {
+        long now = clock.nanoTime();
         ViewUpdate update = new ViewUpdate(local);
         for (CachedSlot slot : some) {
             Set<ServiceName> affected = new TreeSet<>();
             slot.watches.forEach(
                     (scope, watch) -> {
-                        if (clock.nanoTime() - watch.usedAt > idleNanos
-                                && !local.isRenewedHere(
-                                        new InstanceKey(
-                                                scope.namespace(),
-                                                scope.service(),
-                                                scope.instanceId()))) {
+                        if (now - watch.usedAt <= idleNanos) {
+                            return;
+                        }
+                        if (local.isRenewedHere(
+                                new InstanceKey(
+                                        scope.namespace(), scope.service(), scope.instanceId()))) {
+                            watch.usedAt = now;
+                        } else {
                             List<ServiceName> names =
                                     scope.isWithinService()
                                             ? List.of(scope.serviceName())

@@ -462,12 +462,13 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     @java.lang.Override
     public void publish(long appliedOffset) {
+        boolean hasNewSettings = !store.settings.equals(publishedSettings);
         publishedSettings = store.settings;
         publishedHeapBytes = store.heapBytes;
         nextExpiryMs = store.retained.nextExpiryMs();
         slots.appliedOffset = appliedOffset;
         hasMovedSlots = slots.ownership.move() > 0;
-        if (dirty.isEmpty() && !hasMovedSlots) {
+        if (dirty.isEmpty() && !hasMovedSlots && !hasNewSettings) {
             return;
         }
         List<ServiceInstancesView> changed = new ArrayList<>(dirty.size());

@@ -105,6 +105,11 @@ public final class RegistryViews implements AppliedChanges.Sink {
                 .toList();
     }
 
+    /// Adds to the delta changes that the services already reflect.
+    public void addPastChanges(String namespace, List<AppliedChanges.Entry> changes) {
+        apply(namespace, List.of(), changes);
+    }
+
     /// Drops the recent changes of instances whose later changes this node will not see.
     public void forgetChanges(Set<InstanceKey> keys) {
         keys.stream()

@@ -435,6 +435,18 @@ class EvictionDeciderTest {
     }
 
     @Test
+    void stallSoonAfterAnotherIsCreditedBeforeALeaseExpires() {
+        service("A", 1, new LeaseTerms(200, 600));
+        run(5_000);
+        now += 400;
+        run(700);
+        now += 900;
+        nextHeartbeat.put(keys("A").getFirst(), now + 300);
+        run(5_000);
+        assertThat(evictedAt).isEmpty();
+    }
+
+    @Test
     void deadInstancesAreStillEvictedAfterStall() {
         service("A", 3, SHORT);
         run(5_000);
