@@ -100,12 +100,9 @@ public record RegistryScaleScenario(
         double handled = max(load.during(true, () -> rate(size, heartbeats, seconds)));
         double[] loadedCpu = load.during(true, () -> rate(size, cpu, 1));
         double[] idleCpu = load.during(false, () -> rate(size, cpu, 1));
+        double heapBytes = max(load.during(false, () -> since(emptyHeap, heap)));
         double pushMs = load.during(false, () -> pushMs(cluster.nodes().getLast()));
-        return new Usage(
-                max(load.during(false, () -> since(emptyHeap, heap))),
-                handled,
-                max(since(idleCpu, node -> loadedCpu[node])),
-                pushMs);
+        return new Usage(heapBytes, handled, max(since(idleCpu, node -> loadedCpu[node])), pushMs);
     }
 
     /// Returns the growth per second at each node.

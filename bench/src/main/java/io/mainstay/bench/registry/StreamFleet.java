@@ -10,12 +10,14 @@ import io.mainstay.registry.v1.ServerFrame;
 import io.mainstay.registry.v1.Subscribe;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -26,60 +28,96 @@ import java.util.function.BooleanSupplier;
 
 /// Streaming clients on several nodes, with many instances each. Runs on the calling thread.
 final class StreamFleet implements AutoCloseable {
-    static final int HEARTBEAT_SECONDS = 5;
+    /// Eureka's default.
+    static final int HEARTBEAT_SECONDS = 30;
 
     /// Outlasts the phases without heartbeats.
     private static final int LEASE_MS = 3_600_000;
 
-    private static final int MAX_PENDING = 2_000;
+    private static final int MAX_PENDING = 800;
     private static final int STREAMS_PER_SERVICE = 10;
     private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
+    private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Retry(
+            RegistryStreamConnection stream, ClientFrame.Builder frame, long dueNanos) {}
+
+    private final Queue<Retry> retries = new ArrayDeque<>();
     private final ConnectionPoller loop = new ConnectionPoller();
     private final List<RegistryStreamConnection> streams = new ArrayList<>();
     private final Map<Long, ClientFrame.Builder> pending = new HashMap<>();
     private final Set<String> reportedFailures = new HashSet<>();
+    private List<Integer> ports = List.of();
+    private int instancesPerStream;
     private int welcomes;
     private int updates;
+    private int registeredStreams;
 
     StreamFleet() throws IOException {}
 
     /// Opens streams round-robin.
-    void open(List<Integer> ports, int count) throws IOException {
+    void open(List<Integer> nodePorts, int count) throws IOException {
+        ports = nodePorts;
         for (int i = 0; i < count; i++) {
-            Hello.Builder hello =
-                    Hello.newBuilder()
-                            .setClientId(UUID.randomUUID().toString())
-                            .setBeatIntervalMs(LEASE_MS / 3)
-                            .setLeaseMs(LEASE_MS);
-            streams.add(
-                    loop.add(
-                            new RegistryStreamConnection(
-                                    ports.get(i % ports.size()), hello, this::onFrame)));
+            streams.add(connect(i));
             await("streams", () -> streams.size() - welcomes < 100);
         }
-        await("streams", () -> welcomes == count);
+        await("streams", () -> welcomes >= count);
+    }
+
+    private RegistryStreamConnection connect(int stream) throws IOException {
+        Hello.Builder hello =
+                Hello.newBuilder()
+                        .setClientId(new UUID(0, stream).toString())
+                        .setBeatIntervalMs(LEASE_MS / 3)
+                        .setLeaseMs(LEASE_MS);
+        return loop.add(
+                new RegistryStreamConnection(
+                        ports.get(stream % ports.size()), hello, this::onFrame));
     }
 
     /// Registers as many services as there are streams, each with instances on adjacent streams.
     void register(int instancesPerService) throws IOException {
-        long id = 0;
+        instancesPerStream = instancesPerService;
         for (int stream = 0; stream < streams.size(); stream++) {
-            for (int i = 0; i < instancesPerService; i++, id++) {
-                ClientFrame.Builder frame =
-                        BenchRegisterFrames.of(
-                                service(
-                                        stream
-                                                - stream % STREAMS_PER_SERVICE
-                                                + i % STREAMS_PER_SERVICE),
-                                "i" + id,
-                                id);
-                pending.put(id, frame);
-                streams.get(stream).send(frame);
-            }
+            sendInstances(stream);
+            registeredStreams++;
             await("registrations", () -> pending.size() < MAX_PENDING);
         }
         await("registrations", pending::isEmpty);
+    }
+
+    private void sendInstances(int stream) throws IOException {
+        for (int i = 0; i < instancesPerStream; i++) {
+            long id = (long) stream * instancesPerStream + i;
+            ClientFrame.Builder frame =
+                    BenchRegisterFrames.of(
+                            service(
+                                    stream
+                                            - stream % STREAMS_PER_SERVICE
+                                            + i % STREAMS_PER_SERVICE),
+                            "i" + id,
+                            id);
+            pending.put(id, frame);
+            streams.get(stream).send(frame);
+        }
+    }
+
+    /// Reconnects, as a real client does.
+    private void replaceClosedStreams() throws IOException {
+        for (int i = 0; i < streams.size(); i++) {
+            RegistryStreamConnection closed = streams.get(i);
+            if (closed.isClosedByServer()) {
+                System.out.println("Reopening stream " + i + ": " + closed.closeReason());
+                closed.close();
+                retries.removeIf(retry -> retry.stream.equals(closed));
+                streams.set(i, connect(i));
+                if (i < registeredStreams) {
+                    sendInstances(i);
+                }
+            }
+        }
     }
 
     /// Subscribes each stream to one service.
@@ -111,16 +149,24 @@ final class StreamFleet implements AutoCloseable {
                 streams.get((int) (sent % streams.size())).write(heartbeat);
             }
         }
+        requireOpenStreams();
+        return result.get();
+    }
+
+    private void requireOpenStreams() throws IOException {
         if (streams.stream().anyMatch(RegistryStreamConnection::isClosedByServer)) {
             throw new IOException("Invalid run: a node closed a stream");
         }
-        return result.get();
     }
 
     private void await(String what, BooleanSupplier condition) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
             loop.poll(100);
+            replaceClosedStreams();
+            while (retries.peek() instanceof Retry retry && System.nanoTime() > retry.dueNanos) {
+                retries.remove().stream.send(retry.frame);
+            }
             if (System.nanoTime() > deadline) {
                 throw new IOException("Timed out waiting for " + what);
             }
@@ -152,7 +198,11 @@ final class StreamFleet implements AutoCloseable {
                 if (reportedFailures.add(result.getMessage().replaceAll("\\d", ""))) {
                     System.out.println("Retrying registrations: " + result.getMessage());
                 }
-                stream.send(Objects.requireNonNull(pending.get(result.getRequestId())));
+                retries.add(
+                        new Retry(
+                                stream,
+                                Objects.requireNonNull(pending.get(result.getRequestId())),
+                                System.nanoTime() + BACKOFF_NANOS));
             }
             default -> throw new IOException(result.getMessage());
         }
