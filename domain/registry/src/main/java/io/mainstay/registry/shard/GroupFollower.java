@@ -48,7 +48,7 @@ final class GroupFollower {
 
     private boolean hasPullFailed;
     private @Nullable Confirmation localRead;
-    private boolean hasChanged;
+    private volatile boolean hasChanged;
     private long pollAt;
     private long pullAt;
     private long readAt;
@@ -80,10 +80,9 @@ final class GroupFollower {
                 || context.nanoTime() - respondedAt < SILENCE_NANOS;
     }
 
+    /// Takes no lock, because it runs on the event loop of the links between nodes.
     void onChanged() {
-        synchronized (cache) {
-            hasChanged = true;
-        }
+        hasChanged = true;
         schedule();
     }
 

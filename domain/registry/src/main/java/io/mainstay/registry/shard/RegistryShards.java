@@ -102,6 +102,7 @@ public final class RegistryShards implements AutoCloseable {
                         replicas,
                         name -> ownerOf(SlotOwnership.slotOf(name)),
                         loader,
+                        task -> context().execute(task),
                         clock,
                         maxPendingBytes);
     }

@@ -14,6 +14,7 @@ import io.mainstay.registry.state.RegistryMachine;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -29,6 +30,7 @@ public final class ShardWriter {
     private final ReplicatedService<RegistryMachine, Result<Long>> replicas;
     private final ToIntFunction<ServiceName> ownerOf;
     private final ScopeLoader loader;
+    private final Executor cacheThread;
     private final Clock clock;
     private final long maxPendingBytes;
     private final InstanceSequencer sequencer = new InstanceSequencer();
@@ -39,11 +41,13 @@ public final class ShardWriter {
             ReplicatedService<RegistryMachine, Result<Long>> replicas,
             ToIntFunction<ServiceName> ownerOf,
             ScopeLoader loader,
+            Executor cacheThread,
             Clock clock,
             long maxPendingBytes) {
         this.replicas = replicas;
         this.ownerOf = ownerOf;
         this.loader = loader;
+        this.cacheThread = cacheThread;
         this.clock = clock;
         this.maxPendingBytes = maxPendingBytes;
     }
@@ -79,8 +83,13 @@ public final class ShardWriter {
                                             };
                                     if (result.isApplied()
                                             || result.isRejectedAs(Result.Kind.CONFLICT)) {
-                                        loader.awaitWrite(
-                                                key, result.orElse(Long.MAX_VALUE), respond);
+                                        // A link's event loop must not wait for the cache.
+                                        cacheThread.execute(
+                                                () ->
+                                                        loader.awaitWrite(
+                                                                key,
+                                                                result.orElse(Long.MAX_VALUE),
+                                                                respond));
                                     } else {
                                         respond.run();
                                     }
