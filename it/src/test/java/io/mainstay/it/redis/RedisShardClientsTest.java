@@ -214,6 +214,34 @@ class RedisShardClientsTest {
     }
 
     @Test
+    void mastersKeepTheirSlotsCoveredDuringADrain() throws Exception {
+        JedisCluster jedis = jedis();
+        IntStream.range(0, KEYS).forEach(i -> jedis.set("k" + i, "v"));
+        resources.push(cluster::awaitBalanced);
+        resources.push(() -> cluster.call("DELETE", "/nodes/n2/drained", ""));
+        cluster.cli("drain n2");
+        Conditions.await(
+                "a share of the keys at each master",
+                RedisShards.DEADLINE,
+                () -> {
+                    long sum = 0;
+                    for (int id = 1; id <= 3; id++) {
+                        try (var master = new RawRedisSocket(cluster.node(id).redisPort())) {
+                            String size = master.call("DBSIZE");
+                            if (!size.matches(":[1-9]\\d*")) {
+                                return false;
+                            }
+                            sum += Long.parseLong(size.substring(1));
+                        }
+                    }
+                    return sum == KEYS;
+                });
+        RawRedisSocket replica = closeLater(new RawRedisSocket(port()));
+        assertThat(replica.call("SCAN 0")).startsWith("-CLUSTERDOWN");
+        assertThat(replica.call("READONLY", "DBSIZE")).startsWith("+OK | :");
+    }
+
+    @Test
     void scriptThatExcludesClustersIsRejected() {
         assertThatThrownBy(() -> jedis().eval("#!lua flags=no-cluster\nreturn 1", 1, "key"))
                 .hasMessageContaining("'no-cluster' flag");

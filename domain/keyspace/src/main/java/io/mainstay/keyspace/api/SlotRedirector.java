@@ -3,25 +3,27 @@ package io.mainstay.keyspace.api;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the shards of a split namespace that a connection serves. Clients of Redis Cluster expect
-/// each master to serve its own. A shard is given by the raft id of its leader.
+/// each master to serve its own.
 public interface SlotRedirector {
     /// Serves the whole namespace.
     SlotRedirector NONE =
             new SlotRedirector() {
                 @Override
-                public @Nullable Reply redirection(int slot, int leader) {
+                public @Nullable Reply redirection(String namespace, int slot, int leader) {
                     return null;
                 }
 
                 @Override
-                public boolean covers(int leader, boolean isWrite) {
-                    return true;
+                public SlotSet coveredSlots(String namespace, boolean isWrite) {
+                    return SlotSet.ALL;
                 }
             };
 
     /// Returns the `MOVED` error for a command on the slot, or null to serve it.
-    @Nullable Reply redirection(int slot, int leader);
+    ///
+    /// @param leader the raft id of the shard's leader, or -1
+    @Nullable Reply redirection(String namespace, int slot, int leader);
 
-    /// Whether commands without keys, such as `SCAN` and `FLUSHDB`, include the shard.
-    boolean covers(int leader, boolean isWrite);
+    /// Returns the slots for commands without keys, such as `SCAN` and `FLUSHDB`; none to reject them.
+    SlotSet coveredSlots(String namespace, boolean isWrite);
 }

@@ -41,6 +41,9 @@ final class ShardScan {
     }
 
     static SlotRouter.Route route(SlotRouter.Route covered, Execute scan, KeyHasher hasher) {
+        if (covered.shards().isEmpty()) {
+            return covered;
+        }
         long scope =
                 1L
                         + Math.floorMod(

@@ -6,6 +6,7 @@ import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SlotRedirector;
+import io.mainstay.keyspace.api.SlotSet;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
 import io.mainstay.keyspace.command.NamespacePlacement;
 import io.mainstay.keyspace.command.NamespacePlacement.Shard;
@@ -30,6 +31,11 @@ record SlotRouter(
     private static final Reply NOT_MASTER =
             new Reply.Failure(
                     "READONLY this node is the master of no hash slots; send the command to each master");
+
+    /// Its prefix makes redis-py reload the topology and retry.
+    private static final Reply STALE_TOPOLOGY =
+            new Reply.Failure(
+                    "CLUSTERDOWN this node is the master of no hash slots; reload the topology, or send READONLY to read the keys of its master");
 
     /// @param shards none if the merger has the reply already
     record Route(
@@ -145,7 +151,8 @@ record SlotRouter(
             }
         }
         Shard shard = placement.shardOf(slot);
-        return redirector.redirection(slot, connector.leaderOf(shard.group()))
+        return redirector.redirection(
+                                placement.namespace(), slot, connector.leaderOf(shard.group()))
                         instanceof Reply moved
                 ? rejected(request, moved)
                 : new Route(List.of(shard), slot, request, List::getFirst);
@@ -157,6 +164,7 @@ record SlotRouter(
 
     private @Nullable Route toCovered(
             ShardRequest request, boolean isWrite, Function<List<Reply>, Reply> merger) {
+        SlotSet slots = redirector.coveredSlots(placement.namespace(), isWrite);
         List<Shard> covered = new ArrayList<>();
         for (Shard shard : placement.shards()) {
             int leader = connector.leaderOf(shard.group());
@@ -164,12 +172,12 @@ record SlotRouter(
                 // No master would answer for this shard.
                 return null;
             }
-            if (redirector.covers(leader, isWrite)) {
+            if (!slots.intersect(shard.slots()).isEmpty()) {
                 covered.add(shard);
             }
         }
         if (covered.isEmpty()) {
-            return isWrite ? rejected(request, NOT_MASTER) : null;
+            return rejected(request, isWrite ? NOT_MASTER : STALE_TOPOLOGY);
         }
         return new Route(covered, HashSlots.ANY, request, merger);
     }

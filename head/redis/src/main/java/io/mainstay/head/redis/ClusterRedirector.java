@@ -3,12 +3,22 @@ package io.mainstay.head.redis;
 import io.mainstay.head.base.ClusterListeners.Listener;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SlotRedirector;
+import io.mainstay.keyspace.api.SlotSet;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.TimeUnit;
+
 /// Sends the client of a split namespace to the [master][SlotMasters] of each slot. Confined to the event loop.
 final class ClusterRedirector implements SlotRedirector {
+    private static final long OWN_SLOTS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final RedisConnection connection;
+
+    /// The slots of which this node was recently the master. It can serve any slot, so they may be stale.
+    private SlotSet ownSlots = SlotSet.EMPTY;
+
+    private long ownSlotsAt;
 
     /// Set by `READONLY`, after which this node serves every slot.
     boolean servesAllSlots;
@@ -21,16 +31,19 @@ final class ClusterRedirector implements SlotRedirector {
         return connection.head().topology().self();
     }
 
-    private Listener masterFor(int leader) {
-        return SlotMasters.masterFor(RedisTopology.of(connection).nodes(), leader);
-    }
-
     @Override
-    public @Nullable Reply redirection(int slot, int leader) {
+    public @Nullable Reply redirection(String namespace, int slot, int leader) {
         if (leader == self() || leader < 0 || servesAllSlots || !connection.channel().isActive()) {
             return null;
         }
-        Listener master = masterFor(leader);
+        long now = connection.head().clock().nanoTime();
+        if (now - ownSlotsAt < OWN_SLOTS_NANOS && ownSlots.contains(slot)) {
+            return null;
+        }
+        SlotMasters masters = SlotMasters.ofSplit(connection, namespace);
+        ownSlots = masters.slotsOf(self());
+        ownSlotsAt = now;
+        Listener master = masters.masterOfSlot(slot);
         return master.node() == self()
                 ? null
                 : new Reply.Failure(
@@ -41,14 +54,13 @@ final class ClusterRedirector implements SlotRedirector {
                                         master.address().getPort()));
     }
 
-    /// A replica reads the keys of its master.
+    /// A replica reads the keys of its master, but only after `READONLY`. Other clients may mistake it for a master.
     @Override
-    public boolean covers(int leader, boolean isWrite) {
-        int master = masterFor(leader).node();
-        return master == self()
-                || (!isWrite
-                        && connection.login().isLoggedIn()
-                        && SlotMasters.of(connection).masterOf(self()) instanceof Listener own
-                        && own.node() == master);
+    public SlotSet coveredSlots(String namespace, boolean isWrite) {
+        SlotMasters masters = SlotMasters.ofSplit(connection, namespace);
+        return masters.slotsOf(
+                !isWrite && servesAllSlots && masters.masterOf(self()) instanceof Listener master
+                        ? master.node()
+                        : self());
     }
 }

@@ -6,15 +6,16 @@ import io.mainstay.keyspace.api.SlotSet;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The nodes of a namespace as Redis Cluster presents them. In a split namespace, a shard's master is its
-/// leader. A node cannot be both master and replica, so only the nodes without slots are replicas.
+/// The nodes of a namespace as Redis Cluster presents them. In a split namespace, the [MasterSelector]
+/// chooses the masters. A node cannot be both master and replica, so only the nodes without slots are replicas.
 ///
 /// @param slotsByMaster in the order of `nodes`; empty while this node reaches no leader
 record SlotMasters(List<Listener> nodes, SequencedMap<Listener, SlotSet> slotsByMaster) {
@@ -32,25 +33,45 @@ record SlotMasters(List<Listener> nodes, SequencedMap<Listener, SlotSet> slotsBy
     static SlotMasters of(RedisConnection connection) {
         RedisTopology.View view = RedisTopology.of(connection);
         NamespaceLayout layout = layoutOf(connection);
-        SequencedMap<Listener, SlotSet> slots =
-                new TreeMap<>(Comparator.comparingInt(Listener::node));
-        if (view.master() instanceof Listener master) {
-            for (NamespaceLayout.Shard shard : layout.shards()) {
-                slots.merge(
-                        layout.isSplit() ? masterFor(view.nodes(), shard.leader()) : master,
-                        shard.slots(),
-                        SlotSet::plus);
-            }
+        if (!(view.master() instanceof Listener master)) {
+            return new SlotMasters(view.nodes(), new LinkedHashMap<>());
         }
-        return new SlotMasters(view.nodes(), slots);
+        return layout.isSplit()
+                ? ofSplit(view.nodes(), layout)
+                : new SlotMasters(view.nodes(), new LinkedHashMap<>(Map.of(master, SlotSet.ALL)));
     }
 
-    /// The first reachable node stands in for a leader that is unknown or has no open Redis port.
-    static Listener masterFor(List<Listener> nodes, int leader) {
-        return Collections.max(
-                nodes,
-                Comparator.comparing(Listener::isReachable)
-                        .thenComparing(node -> node.node() == leader));
+    /// Gives every slot a master, also while this node reaches no leader.
+    static SlotMasters ofSplit(RedisConnection connection, String namespace) {
+        return ofSplit(
+                RedisTopology.of(connection).nodes(),
+                connection.head().keyspace().layout(namespace));
+    }
+
+    private static SlotMasters ofSplit(List<Listener> nodes, NamespaceLayout layout) {
+        SequencedMap<Listener, SlotSet> slots =
+                new TreeMap<>(Comparator.comparingInt(Listener::node));
+        List<Listener> masters = MasterSelector.select(nodes, layout.shards());
+        for (int i = 0; i < masters.size(); i++) {
+            slots.merge(masters.get(i), layout.shards().get(i).slots(), SlotSet::plus);
+        }
+        return new SlotMasters(nodes, slots);
+    }
+
+    SlotSet slotsOf(int node) {
+        return slotsByMaster.entrySet().stream()
+                .filter(each -> each.getKey().node() == node)
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(SlotSet.EMPTY);
+    }
+
+    Listener masterOfSlot(int slot) {
+        return slotsByMaster.entrySet().stream()
+                .filter(each -> each.getValue().contains(slot))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
     }
 
     /// Returns the node itself if it has slots, or null if no node has.

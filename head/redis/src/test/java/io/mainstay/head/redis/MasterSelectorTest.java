@@ -1,0 +1,60 @@
+package io.mainstay.head.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.head.base.ClusterListeners.Listener;
+import io.mainstay.keyspace.api.NamespaceLayout.Shard;
+import io.mainstay.keyspace.api.SlotSet;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+class MasterSelectorTest {
+    private static List<Integer> select(int nodes, int down, IntStream leaders) {
+        return MasterSelector.select(
+                        IntStream.rangeClosed(1, nodes)
+                                .mapToObj(
+                                        node ->
+                                                new Listener(
+                                                        node,
+                                                        InetSocketAddress.createUnresolved(
+                                                                "host", node),
+                                                        node != down))
+                                .toList(),
+                        leaders.mapToObj(
+                                        leader ->
+                                                new Shard(
+                                                        "keys",
+                                                        SlotSet.ALL,
+                                                        leader,
+                                                        List.of(1, 2, 3)))
+                                .toList())
+                .stream()
+                .map(Listener::node)
+                .toList();
+    }
+
+    @Test
+    void balancedLeadersAreTheMasters() {
+        assertThat(select(5, 0, IntStream.of(4, 2, 5))).containsExactly(4, 2, 5);
+        assertThat(select(1, 0, IntStream.of(1, 1))).containsExactly(1, 1);
+    }
+
+    @Test
+    void numberOfMastersDependsNeitherOnLeadersNorOnOneFailure() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int round = 0; round < 500; round++) {
+            int nodes = random.nextInt(2, 10);
+            int shards = random.nextInt(2, 13);
+            int down = random.nextInt(nodes + 1);
+            assertThat(Set.copyOf(select(nodes, down, random.ints(shards, -1, nodes + 1))))
+                    .hasSize(Math.min(shards, nodes - 1))
+                    .doesNotContain(down);
+        }
+    }
+}
