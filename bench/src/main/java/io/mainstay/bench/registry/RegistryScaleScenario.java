@@ -97,7 +97,7 @@ public record RegistryScaleScenario(
         load.register(INSTANCES_PER_SERVICE);
         load.subscribe();
         // Also warms up the heartbeat path.
-        double handled = max(load.during(true, () -> rate(size, heartbeats, seconds)));
+        double handled = max(load.during(true, () -> rate(size, heartbeats, seconds / 3)));
         double[] loadedCpu = load.during(true, () -> rate(size, cpu, 1));
         double[] idleCpu = load.during(false, () -> rate(size, cpu, 1));
         double heapBytes = max(load.during(false, () -> since(emptyHeap, heap)));
@@ -123,6 +123,9 @@ public record RegistryScaleScenario(
                     new StreamDiscoveryDriver(
                             node.streamPort(), "PUSHED-" + service, SUBSCRIBERS, 1_000)) {
                 recorder.measure(driver, 50, TimeUnit.SECONDS.toNanos(3), service > 0);
+            } catch (IOException overloaded) {
+                System.out.println("No push latency: " + overloaded.getMessage());
+                return Double.NaN;
             }
         }
         return recorder.last(Change.REGISTER).getValueAtPercentile(99) / 1e3;

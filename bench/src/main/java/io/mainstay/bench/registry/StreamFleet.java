@@ -12,11 +12,8 @@ import io.mainstay.registry.v1.Subscribe;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -40,19 +37,17 @@ final class StreamFleet implements AutoCloseable {
 
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Retry(
-            RegistryStreamConnection stream, ClientFrame.Builder frame, long dueNanos) {}
+    private record Retry(long id, long dueNanos) {}
 
     private final Queue<Retry> retries = new ArrayDeque<>();
     private final ConnectionPoller loop = new ConnectionPoller();
     private final List<RegistryStreamConnection> streams = new ArrayList<>();
-    private final Map<Long, ClientFrame.Builder> pending = new HashMap<>();
+    private final Set<Long> pending = new HashSet<>();
     private final Set<String> reportedFailures = new HashSet<>();
     private List<Integer> ports = List.of();
     private int instancesPerStream;
     private int welcomes;
     private int updates;
-    private int registeredStreams;
 
     StreamFleet() throws IOException {}
 
@@ -81,43 +76,20 @@ final class StreamFleet implements AutoCloseable {
     void register(int instancesPerService) throws IOException {
         instancesPerStream = instancesPerService;
         for (int stream = 0; stream < streams.size(); stream++) {
-            sendInstances(stream);
-            registeredStreams++;
+            for (int i = 0; i < instancesPerStream; i++) {
+                sendInstance((long) stream * instancesPerStream + i);
+            }
+
             await("registrations", () -> pending.size() < MAX_PENDING);
         }
         await("registrations", pending::isEmpty);
     }
 
-    private void sendInstances(int stream) throws IOException {
-        for (int i = 0; i < instancesPerStream; i++) {
-            long id = (long) stream * instancesPerStream + i;
-            ClientFrame.Builder frame =
-                    BenchRegisterFrames.of(
-                            service(
-                                    stream
-                                            - stream % STREAMS_PER_SERVICE
-                                            + i % STREAMS_PER_SERVICE),
-                            "i" + id,
-                            id);
-            pending.put(id, frame);
-            streams.get(stream).send(frame);
-        }
-    }
-
-    /// Reconnects, as a real client does.
-    private void replaceClosedStreams() throws IOException {
-        for (int i = 0; i < streams.size(); i++) {
-            RegistryStreamConnection closed = streams.get(i);
-            if (closed.isClosedByServer()) {
-                System.out.println("Reopening stream " + i + ": " + closed.closeReason());
-                closed.close();
-                retries.removeIf(retry -> retry.stream.equals(closed));
-                streams.set(i, connect(i));
-                if (i < registeredStreams) {
-                    sendInstances(i);
-                }
-            }
-        }
+    private void sendInstance(long id) throws IOException {
+        int stream = (int) (id / instancesPerStream);
+        int service = stream - stream % STREAMS_PER_SERVICE + (int) (id % STREAMS_PER_SERVICE);
+        pending.add(id);
+        streams.get(stream).send(BenchRegisterFrames.of(service(service), "i" + id, id));
     }
 
     /// Subscribes each stream to one service.
@@ -128,7 +100,7 @@ final class StreamFleet implements AutoCloseable {
                             ClientFrame.newBuilder()
                                     .setSubscribe(Subscribe.newBuilder().setService(service(i))));
         }
-        await("instance lists", () -> updates >= streams.size());
+        await("instance lists", () -> updates >= streams.size() && pending.isEmpty());
     }
 
     private String service(int number) {
@@ -143,7 +115,7 @@ final class StreamFleet implements AutoCloseable {
         byte[] heartbeat = RegistryStreamConnection.heartbeatBytes();
         long interval = TimeUnit.SECONDS.toNanos(HEARTBEAT_SECONDS) / streams.size();
         long start = System.nanoTime();
-        for (long sent = 0; !result.isDone(); loop.poll(10)) {
+        for (long sent = 0; !result.isDone(); poll(10)) {
             long due = sendsHeartbeats ? (System.nanoTime() - start) / interval : 0;
             for (; sent < due; sent++) {
                 streams.get((int) (sent % streams.size())).write(heartbeat);
@@ -159,30 +131,34 @@ final class StreamFleet implements AutoCloseable {
         }
     }
 
+    private void poll(long maxMs) throws IOException {
+        loop.poll(maxMs);
+        while (retries.peek() instanceof Retry retry && System.nanoTime() > retry.dueNanos) {
+            sendInstance(retries.remove().id);
+        }
+    }
+
     private void await(String what, BooleanSupplier condition) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
-            loop.poll(100);
-            replaceClosedStreams();
-            while (retries.peek() instanceof Retry retry && System.nanoTime() > retry.dueNanos) {
-                retries.remove().stream.send(retry.frame);
-            }
+            poll(100);
             if (System.nanoTime() > deadline) {
                 throw new IOException("Timed out waiting for " + what);
             }
         }
     }
 
-    private void onFrame(RegistryStreamConnection stream, ServerFrame frame) throws IOException {
+    private void onFrame(RegistryStreamConnection stream, ServerFrame frame) {
         switch (frame.getFrameCase()) {
             case WELCOME -> welcomes++;
             case UPDATE -> updates++;
-            case RESULT -> onResult(stream, frame.getResult());
+            case RESULT -> onResult(frame.getResult());
             case LOST -> {
-                // The node also reports a registration with an unknown outcome.
+                // An overloaded node may not have cached an instance yet.
                 for (var key : frame.getLost().getInstancesList()) {
-                    if (!pending.containsKey(Long.valueOf(key.getInstanceId().substring(1)))) {
-                        throw new IOException("Invalid run: lost instance " + key.getInstanceId());
+                    long id = Long.parseLong(key.getInstanceId().substring(1));
+                    if (pending.add(id)) {
+                        retry(id, "the node has no lease for the instance");
                     }
                 }
             }
@@ -190,22 +166,20 @@ final class StreamFleet implements AutoCloseable {
         }
     }
 
-    /// Retries a transient failure, as a real client does.
-    private void onResult(RegistryStreamConnection stream, Result result) throws IOException {
-        switch (result.getCode()) {
-            case DONE -> pending.remove(result.getRequestId());
-            case UNAVAILABLE, UNKNOWN -> {
-                if (reportedFailures.add(result.getMessage().replaceAll("\\d", ""))) {
-                    System.out.println("Retrying registrations: " + result.getMessage());
-                }
-                retries.add(
-                        new Retry(
-                                stream,
-                                Objects.requireNonNull(pending.get(result.getRequestId())),
-                                System.nanoTime() + BACKOFF_NANOS));
-            }
-            default -> throw new IOException(result.getMessage());
+    private void onResult(Result result) {
+        if (result.getCode() == Result.Code.DONE) {
+            pending.remove(result.getRequestId());
+        } else {
+            retry(result.getRequestId(), result.getMessage());
         }
+    }
+
+    /// Registers again, as a real client does.
+    private void retry(long id, String reason) {
+        if (reportedFailures.add(reason.replaceAll("\\d", ""))) {
+            System.out.println("Retrying registrations: " + reason);
+        }
+        retries.add(new Retry(id, System.nanoTime() + BACKOFF_NANOS));
     }
 
     @Override

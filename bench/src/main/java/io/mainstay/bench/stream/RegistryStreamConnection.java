@@ -7,7 +7,6 @@ import io.mainstay.registry.v1.ServerFrame;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /// One stream of the registry's streaming protocol on its own connection. Handles HTTP/2 settings,
 /// pings and window updates, and passes complete protocol frames to its listener.
@@ -31,7 +30,6 @@ public final class RegistryStreamConnection extends CountingConnection {
     private final ReceivedByteQueue messages = new ReceivedByteQueue();
     private int unacknowledgedBytes;
     private long pings;
-    private String closeReason = "no HTTP/2 error";
 
     /// Connects, opens the stream and sends `Hello`.
     public RegistryStreamConnection(int port, Hello.Builder hello, Listener listener)
@@ -44,10 +42,6 @@ public final class RegistryStreamConnection extends CountingConnection {
 
     public void send(ClientFrame.Builder frame) throws IOException {
         write(encode(frame));
-    }
-
-    public String closeReason() {
-        return closeReason;
     }
 
     public void sendHeartbeat() throws IOException {
@@ -101,16 +95,7 @@ public final class RegistryStreamConnection extends CountingConnection {
                     pings++;
                 }
             }
-            case Http2Frames.RST_STREAM, Http2Frames.GOAWAY -> {
-                closeReason =
-                        type == Http2Frames.RST_STREAM
-                                ? "RST_STREAM " + payload.getInt()
-                                : "GOAWAY %d %s"
-                                        .formatted(
-                                                (int) payload.getLong(),
-                                                StandardCharsets.US_ASCII.decode(payload));
-                markClosedByServer();
-            }
+            case Http2Frames.RST_STREAM, Http2Frames.GOAWAY -> markClosedByServer();
             case Http2Frames.HEADERS -> {
                 if ((flags & Http2Frames.END_STREAM) != 0) {
                     markClosedByServer();
