@@ -370,6 +370,27 @@ class RemotingProtocolTest {
     }
 
     @Test
+    void filterThatLeftBeforeAnyCommitKeepsItsMessages() throws Exception {
+        String queue = queueFields("brief", "brief");
+        RemotingWireClient.idOf(wire.send("brief", "TAGS:a", "first"));
+        RemotingWireClient.idOf(wire.send("brief", "TAGS:b", "waiting"));
+        try (var a = new RemotingWireClient(node.rocketMqAddress());
+                var b = new RemotingWireClient(node.rocketMqAddress())) {
+            a.withTags("a");
+            b.withTags("b");
+            assertThat(a.heartbeat("a", "brief", "brief").getCode()).isZero();
+            assertThat(a.call(15, queue + "&commitOffset=1").getCode()).isZero();
+            assertThat(b.heartbeat("b", "brief", "brief").getCode()).isZero();
+            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "1");
+            assertThat(b.call(35, "clientID=b&consumerGroup=brief").getCode()).isZero();
+            assertThat(a.call(15, queue + "&commitOffset=2").getCode()).isZero();
+
+            assertThat(b.heartbeat("b", "brief", "brief").getCode()).isZero();
+            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "1");
+        }
+    }
+
+    @Test
     void laggingMemberDoesNotRepeatTheMessagesOfACohortThatLeft() throws Exception {
         String queue = queueFields("rolling", "rolling");
         RemotingWireClient.idOf(wire.send("rolling", "", "consumed"));

@@ -71,6 +71,7 @@ public final class ClientRegistry {
         volatile boolean isMixed;
 
         @Nullable Long mixedUntilNanos;
+        volatile @Nullable GroupView lastMixed;
     }
 
     private static final class Client {
@@ -270,7 +271,14 @@ public final class ClientRegistry {
                 if (group.isMixed) {
                     group.mixedUntilNanos = group.viewNanos;
                 }
-                var _ = view.thenAccept(next -> group.isMixed = next.isMixed());
+                var _ =
+                        view.thenAccept(
+                                next -> {
+                                    if (next.isMixed()) {
+                                        group.lastMixed = next;
+                                    }
+                                    group.isMixed = next.isMixed();
+                                });
             }
         }
         var _ =
@@ -285,6 +293,11 @@ public final class ClientRegistry {
         return groups.get(key) instanceof Group group
                 && group.mixedUntilNanos instanceof Long nanos
                 && clock.nanoTime() - nanos < VIEW_NANOS;
+    }
+
+    /// Returns the last view with different subscriptions, if the group [#wasMixed].
+    synchronized @Nullable GroupView recentMixedView(GroupKey key) {
+        return wasMixed(key) && groups.get(key) instanceof Group group ? group.lastMixed : null;
     }
 
     /// Returns a member's progress in a queue. It is blank, and is not kept, for other clients.

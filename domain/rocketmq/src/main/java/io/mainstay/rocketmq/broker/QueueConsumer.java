@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// A client that was admitted to a consumer group, and that chooses its queues and tracks its offsets itself. Valid for one request. Topics must come from [BrokerSession#topic] with the permission to read.
 public final class QueueConsumer {
@@ -331,9 +332,17 @@ public final class QueueConsumer {
         List<Integer> active = view.activeReaders(nameOf(topic));
         if (reader != GroupOffsetStore.NO_READER
                 && !view.isMixed()
-                && broker.clients().wasMixed(key)) {
+                && broker.clients().recentMixedView(key) instanceof GroupView mixed) {
             // The member may still lag behind the last commit of a cohort that has just left.
-            active = List.of(reader);
+            // That cohort also needs a position, in case nobody has committed while it was here.
+            List<Integer> alsoConsumed = mixed.coveredReaders(nameOf(topic));
+            active =
+                    Stream.concat(
+                                    Stream.of(reader),
+                                    mixed.activeReaders(nameOf(topic)).stream()
+                                            .filter(other -> !alsoConsumed.contains(other)))
+                            .distinct()
+                            .toList();
         }
         retainFilters(view.subscriptionsTo(nameOf(topic)));
         if (progress(topic, queue).onCommit(offset)
