@@ -24,7 +24,7 @@ public record RegistryScaleScenario(
     ///
     /// @param heartbeats per second, from clients and from other nodes
     /// @param cpu in seconds per second, less that without heartbeats
-    private record Usage(double heapBytes, double heartbeats, double cpu, double pushMs) {}
+    private record Usage(double heapBytes, double heartbeats, double cpu) {}
 
     private interface Gauge {
         double of(int node) throws Exception;
@@ -32,11 +32,11 @@ public record RegistryScaleScenario(
 
     public void run(List<Integer> sizes, Path directory) throws Exception {
         System.out.printf(
-                "%,d instances with a heartbeat every %d s; logs: %s%nThe fullest or busiest node, and its ratio to the first row. Push: p99 at the last of %,d subscribers.%n",
-                instances, StreamFleet.HEARTBEAT_SECONDS, directory, SUBSCRIBERS);
+                "%,d instances with a heartbeat every %d s; logs: %s%nThe fullest or busiest node, and its ratio to the first row.%n",
+                instances, StreamFleet.HEARTBEAT_SECONDS, directory);
         System.out.printf(
-                "%5s %18s %18s %22s %9s%n",
-                "nodes", "registry heap MiB", "heartbeats/s", "heartbeat CPU, ms/s", "push ms");
+                "%5s %18s %18s %22s%n",
+                "nodes", "registry heap MiB", "heartbeats/s", "heartbeat CPU, ms/s");
         Usage first = null;
         for (int size : sizes) {
             try (var load = new StreamFleet();
@@ -57,15 +57,17 @@ public record RegistryScaleScenario(
                 Usage usage = measure(cluster, load, size);
                 first = first == null ? usage : first;
                 System.out.printf(
-                        "%5d %11.1f (%.2f) %,11.0f (%.2f) %15.1f (%.2f) %9.1f%n",
+                        "%5d %11.1f (%.2f) %,11.0f (%.2f) %15.1f (%.2f)%n",
                         size,
                         usage.heapBytes / (1 << 20),
                         usage.heapBytes / first.heapBytes,
                         usage.heartbeats,
                         usage.heartbeats / first.heartbeats,
                         usage.cpu * 1_000,
-                        usage.cpu / first.cpu,
-                        usage.pushMs);
+                        usage.cpu / first.cpu);
+                System.out.printf(
+                        "      push to the last of %,d subscribers, p99: %.1f ms%n",
+                        SUBSCRIBERS, load.during(false, () -> pushMs(cluster.nodes().getLast())));
             }
         }
     }
@@ -96,13 +98,20 @@ public record RegistryScaleScenario(
         double[] emptyHeap = load.during(false, () -> sample(size, heap));
         load.register(INSTANCES_PER_SERVICE);
         load.subscribe();
+        // The registrations may have overloaded the machine, and so caused elections.
+        load.during(
+                false,
+                () -> {
+                    cluster.awaitBalanced();
+                    return null;
+                });
         // Also warms up the heartbeat path.
         double handled = max(load.during(true, () -> rate(size, heartbeats, seconds / 3)));
         double[] loadedCpu = load.during(true, () -> rate(size, cpu, 1));
         double[] idleCpu = load.during(false, () -> rate(size, cpu, 1));
         double heapBytes = max(load.during(false, () -> since(emptyHeap, heap)));
-        double pushMs = load.during(false, () -> pushMs(cluster.nodes().getLast()));
-        return new Usage(heapBytes, handled, max(since(idleCpu, node -> loadedCpu[node])), pushMs);
+
+        return new Usage(heapBytes, handled, max(since(idleCpu, node -> loadedCpu[node])));
     }
 
     /// Returns the growth per second at each node.
