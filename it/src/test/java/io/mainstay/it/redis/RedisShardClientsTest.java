@@ -26,6 +26,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 
 import java.io.IOException;
@@ -34,7 +35,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -238,7 +241,17 @@ class RedisShardClientsTest {
                 });
         RawRedisSocket replica = closeLater(new RawRedisSocket(port()));
         assertThat(replica.call("SCAN 0")).startsWith("-CLUSTERDOWN");
-        assertThat(replica.call("READONLY", "DBSIZE")).startsWith("+OK | :");
+        assertThat(replica.call("READONLY", "DBSIZE")).startsWith("+OK | -CLUSTERDOWN");
+        Jedis reader = closeLater(new Jedis("127.0.0.1", port(), 60_000));
+        reader.readonly();
+        Set<String> scanned = new HashSet<>();
+        String cursor = "0";
+        do {
+            var page = reader.scan(cursor);
+            scanned.addAll(page.getResult());
+            cursor = page.getCursor();
+        } while (!cursor.equals("0"));
+        assertThat(scanned).hasSize(KEYS);
     }
 
     @Test

@@ -14,7 +14,7 @@ public interface SlotRedirector {
                 }
 
                 @Override
-                public SlotSet coveredSlots(String namespace, boolean isWrite) {
+                public SlotSet coveredSlots(String namespace, boolean mayOverlap) {
                     return SlotSet.ALL;
                 }
             };
@@ -25,5 +25,7 @@ public interface SlotRedirector {
     @Nullable Reply redirection(String namespace, int slot, int leader);
 
     /// Returns the slots for commands without keys, such as `SCAN` and `FLUSHDB`; none to reject them.
-    SlotSet coveredSlots(String namespace, boolean isWrite);
+    ///
+    /// @param mayOverlap whether the result stays valid if several nodes cover a slot
+    SlotSet coveredSlots(String namespace, boolean mayOverlap);
 }

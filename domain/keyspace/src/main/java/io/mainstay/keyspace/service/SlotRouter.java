@@ -35,7 +35,16 @@ record SlotRouter(
     /// Its prefix makes redis-py reload the topology and retry.
     private static final Reply STALE_TOPOLOGY =
             new Reply.Failure(
-                    "CLUSTERDOWN this node is the master of no hash slots; reload the topology, or send READONLY to read the keys of its master");
+                    "CLUSTERDOWN this node is the master of no hash slots; reload the topology and send the command to each master");
+
+    /// How a client combines the replies of several nodes to a command without keys.
+    private enum Coverage {
+        WRITE,
+        /// Each slot must be read exactly once.
+        EXACT_READ,
+        /// A slot may be read twice: `SCAN` may repeat keys.
+        OVERLAPPING_READ
+    }
 
     /// @param shards none if the merger has the reply already
     record Route(
@@ -95,13 +104,13 @@ record SlotRouter(
                     "function|restore",
                     "function|delete",
                     "function|flush" ->
-                    toCovered(run, true, List::getFirst);
+                    toCovered(run, Coverage.WRITE, List::getFirst);
             case "function|list", "function|dump", "function|stats" ->
-                    toCovered(run, false, List::getFirst);
+                    toCovered(run, Coverage.OVERLAPPING_READ, List::getFirst);
             case "dbsize" ->
                     toCovered(
                             run,
-                            false,
+                            Coverage.EXACT_READ,
                             sizes ->
                                     Reply.of(
                                             sizes.stream()
@@ -110,15 +119,16 @@ record SlotRouter(
             case "keys" ->
                     toCovered(
                             run,
-                            false,
+                            Coverage.EXACT_READ,
                             lists ->
                                     new Reply.Array(
                                             lists.stream()
                                                     .flatMap(list -> itemsOf(list).stream())
                                                     .toList()));
-            case "randomkey" -> toCovered(run, false, this::anyKey);
+            case "randomkey" -> toCovered(run, Coverage.OVERLAPPING_READ, this::anyKey);
             case "scan" ->
-                    toCovered(run, false, List::getFirst) instanceof Route covered
+                    toCovered(run, Coverage.OVERLAPPING_READ, List::getFirst)
+                                    instanceof Route covered
                             ? ShardScan.route(
                                     covered, execute, connector.home.view().keyspace().hasher())
                             : null;
@@ -163,8 +173,10 @@ record SlotRouter(
     }
 
     private @Nullable Route toCovered(
-            ShardRequest request, boolean isWrite, Function<List<Reply>, Reply> merger) {
-        SlotSet slots = redirector.coveredSlots(placement.namespace(), isWrite);
+            ShardRequest request, Coverage coverage, Function<List<Reply>, Reply> merger) {
+        SlotSet slots =
+                redirector.coveredSlots(
+                        placement.namespace(), coverage == Coverage.OVERLAPPING_READ);
         List<Shard> covered = new ArrayList<>();
         for (Shard shard : placement.shards()) {
             int leader = connector.leaderOf(shard.group());
@@ -177,7 +189,7 @@ record SlotRouter(
             }
         }
         if (covered.isEmpty()) {
-            return rejected(request, isWrite ? NOT_MASTER : STALE_TOPOLOGY);
+            return rejected(request, coverage == Coverage.WRITE ? NOT_MASTER : STALE_TOPOLOGY);
         }
         return new Route(covered, HashSlots.ANY, request, merger);
     }

@@ -54,13 +54,10 @@ final class ClusterRedirector implements SlotRedirector {
                                         master.address().getPort()));
     }
 
-    /// A replica reads the keys of its master, but only after `READONLY`. Other clients may mistake it for a master.
+    /// A replica covers all slots or none, because it cannot know which master the client takes it for.
     @Override
-    public SlotSet coveredSlots(String namespace, boolean isWrite) {
-        SlotMasters masters = SlotMasters.ofSplit(connection, namespace);
-        return masters.slotsOf(
-                !isWrite && servesAllSlots && masters.masterOf(self()) instanceof Listener master
-                        ? master.node()
-                        : self());
+    public SlotSet coveredSlots(String namespace, boolean mayOverlap) {
+        SlotSet own = SlotMasters.ofSplit(connection, namespace).slotsOf(self());
+        return own.isEmpty() && mayOverlap && servesAllSlots ? SlotSet.ALL : own;
     }
 }

@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
 /// Chooses the node that clients see as the master of each shard: its leader, where possible.
 ///
 /// Clients send `SCAN` to each master that they know, and would miss the keys of an additional one. So
-/// the number of masters stays the same when leaders change or a node fails. An outdated list of masters
-/// then has a node that is down or a replica, and the client gets an error.
+/// the number of masters stays the same when leaders change or nodes fail. An outdated list of masters
+/// then has a node that is down or a replica, which the client notices. A third of the nodes are replicas,
+/// so that every master is reachable after the loss of one zone of three.
 final class MasterSelector {
     private MasterSelector() {}
 
@@ -21,29 +22,22 @@ final class MasterSelector {
     ///
     /// @param nodes those with a Redis port; not empty
     static List<Listener> select(List<Listener> nodes, List<Shard> shards) {
-        boolean isAnyReachable = nodes.stream().anyMatch(Listener::isReachable);
+        int replicas = (nodes.size() + 1) / 3;
+        Comparator<Listener> reachableFirst = Comparator.comparing(node -> !node.isReachable());
         List<Listener> masters =
                 nodes.stream()
-                        .filter(node -> node.isReachable() || !isAnyReachable)
                         .sorted(
-                                Comparator.<Listener>comparingInt(
-                                                node ->
-                                                        shards.stream()
-                                                                .mapToInt(
-                                                                        shard ->
-                                                                                distance(
-                                                                                        node,
-                                                                                        shard))
-                                                                .min()
-                                                                .orElse(0))
+                                reachableFirst
+                                        .thenComparingInt(node -> distance(node, shards))
                                         .thenComparingInt(Listener::node))
-                        .limit(Math.clamp(nodes.size() - 1L, 1, shards.size()))
+                        .limit(Math.min(nodes.size() - replicas, shards.size()))
                         .toList();
         List<Listener> assigned = new ArrayList<>();
         for (Shard shard : shards) {
             assigned.add(
                     Collections.min(
-                            masters, Comparator.comparingInt(node -> distance(node, shard))));
+                            masters,
+                            reachableFirst.thenComparingInt(node -> distance(node, shard))));
         }
         for (Listener master : masters) {
             if (!assigned.contains(master)) {
@@ -57,6 +51,10 @@ final class MasterSelector {
             }
         }
         return assigned;
+    }
+
+    private static int distance(Listener node, List<Shard> shards) {
+        return shards.stream().mapToInt(shard -> distance(node, shard)).min().orElse(0);
     }
 
     /// Orders the leader before the other voters, and those before the nodes that relay.

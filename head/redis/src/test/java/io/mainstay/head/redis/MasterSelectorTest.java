@@ -24,7 +24,7 @@ class MasterSelectorTest {
                                                         node,
                                                         InetSocketAddress.createUnresolved(
                                                                 "host", node),
-                                                        node != down))
+                                                        node > down))
                                 .toList(),
                         leaders.mapToObj(
                                         leader ->
@@ -46,15 +46,17 @@ class MasterSelectorTest {
     }
 
     @Test
-    void numberOfMastersDependsNeitherOnLeadersNorOnOneFailure() {
+    void numberOfMastersDependsNeitherOnLeadersNorOnFailures() {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 500; round++) {
             int nodes = random.nextInt(2, 10);
             int shards = random.nextInt(2, 13);
             int down = random.nextInt(nodes + 1);
-            assertThat(Set.copyOf(select(nodes, down, random.ints(shards, -1, nodes + 1))))
-                    .hasSize(Math.min(shards, nodes - 1))
-                    .doesNotContain(down);
+            int expected = Math.min(shards, List.of(1, 2, 3, 3, 4, 5, 5, 6).get(nodes - 2));
+            List<Integer> masters = select(nodes, down, random.ints(shards, -1, nodes + 1));
+            assertThat(Set.copyOf(masters)).hasSize(expected);
+            assertThat(masters.stream().filter(node -> node <= down))
+                    .hasSize(down == nodes ? shards : Math.max(0, expected - (nodes - down)));
         }
     }
 }
