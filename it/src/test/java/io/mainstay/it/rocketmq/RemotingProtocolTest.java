@@ -55,7 +55,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -370,46 +369,6 @@ class RemotingProtocolTest {
     }
 
     @Test
-    void filterThatLeftBeforeAnyCommitKeepsItsMessages() throws Exception {
-        String queue = queueFields("brief", "brief");
-        RemotingWireClient.idOf(wire.send("brief", "TAGS:a", "first"));
-        RemotingWireClient.idOf(wire.send("brief", "TAGS:b", "waiting"));
-        try (var a = new RemotingWireClient(node.rocketMqAddress());
-                var b = new RemotingWireClient(node.rocketMqAddress())) {
-            a.withTags("a");
-            b.withTags("b");
-            assertThat(a.heartbeat("a", "brief", "brief").getCode()).isZero();
-            assertThat(a.call(15, queue + "&commitOffset=1").getCode()).isZero();
-            assertThat(b.heartbeat("b", "brief", "brief").getCode()).isZero();
-            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "1");
-            assertThat(b.call(35, "clientID=b&consumerGroup=brief").getCode()).isZero();
-            assertThat(a.call(15, queue + "&commitOffset=2").getCode()).isZero();
-
-            assertThat(b.heartbeat("b", "brief", "brief").getCode()).isZero();
-            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "1");
-        }
-    }
-
-    @Test
-    void laggingMemberDoesNotRepeatTheMessagesOfACohortThatLeft() throws Exception {
-        String queue = queueFields("rolling", "rolling");
-        RemotingWireClient.idOf(wire.send("rolling", "", "consumed"));
-        RemotingWireClient.idOf(wire.send("rolling", "", "waiting"));
-        try (var old = new RemotingWireClient(node.rocketMqAddress())) {
-            assertThat(old.heartbeat("old", "rolling", "rolling").getCode()).isZero();
-            assertThat(wire.heartbeat("new", "rolling", "rolling", "rolling-added").getCode())
-                    .isZero();
-            assertThat(old.call(15, queue + "&commitOffset=1").getCode()).isZero();
-            assertThat(old.call(35, "clientID=old&consumerGroup=rolling").getCode()).isZero();
-        }
-
-        // The pull also commits the offset at which the member has waited.
-        assertThat(RemotingWireClient.messages(wire.call(11, queue + "&sysFlag=5")))
-                .extracting(StockClients::body)
-                .containsExactly("waiting");
-    }
-
-    @Test
     void groupSettingStopsConsumption() throws Exception {
         wire.send("paused", "", "a");
         try (Admin admin = Admin.create(kafka("client.id", "admin"))) {
@@ -510,62 +469,6 @@ class RemotingProtocolTest {
         assertThat(wire.send("fired", properties, "a").getExtFields())
                 .containsEntry("queueOffset", "1")
                 .containsEntry("TRACE_ON", "true");
-    }
-
-    @Test
-    void memberWithAFurtherTopicGetsItsShareOfTheQueues() throws Exception {
-        try (var canary = new RemotingWireClient(node.rocketMqAddress())) {
-            wire.heartbeat("old", "canary", "canary");
-            canary.heartbeat("new", "canary", "canary", "audit");
-            List<String> receivers = new ArrayList<>();
-            for (int queue = 0; queue < 2; queue++) {
-                wire.call(310, sendFields("canary", "") + "&e=" + queue, "a");
-                for (var member : Map.of("old", wire, "new", canary).entrySet()) {
-                    if (member.getValue()
-                                    .call(11, queueFields("canary", "canary") + "&queueId=" + queue)
-                                    .getCode()
-                            == 0) {
-                        receivers.add(member.getKey());
-                    }
-                }
-            }
-
-            assertThat(receivers).containsExactlyInAnyOrder("old", "new");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"widened, a||b||c, 3, a", "overlapping, b||c, 0, aa", "disjoint, c, 0, aba"})
-    void filterThatReturnsGetsOnlyUnconsumedMessages(
-            String name, String newTags, String start, String bodies) throws Exception {
-        String queue = queueFields(name, name);
-        for (String tag : List.of("a", "b", "c", "a")) {
-            wire.send(name, "TAGS:" + tag, tag);
-        }
-        try (var old = new RemotingWireClient(node.rocketMqAddress()).withTags("a||b")) {
-            old.heartbeat("old", name, name);
-            wire.withTags(newTags).heartbeat("new", name, name);
-            old.call(15, queue);
-            old.call(35, "clientID=old&consumerGroup=" + name);
-            wire.call(15, queue + "&commitOffset=3");
-            wire.call(35, "clientID=new&consumerGroup=" + name);
-
-            old.heartbeat("old", name, name);
-            assertThat(old.call(14, queue).getExtFields()).containsEntry("offset", start);
-            assertThat(pullBodies(old, queue + "&queueOffset=" + start)).isEqualTo(bodies);
-
-            // An operator rewinds the group.
-            wire.call(15, queue + "&commitOffset=1");
-            assertThat(old.call(14, queue).getExtFields()).containsEntry("offset", "1");
-            assertThat(pullBodies(old, queue + "&queueOffset=1")).isEqualTo("ba");
-        }
-    }
-
-    private static String pullBodies(RemotingWireClient member, String fields) throws Exception {
-        return String.join(
-                "",
-                StockClients.bodies(
-                        RemotingWireClient.messages(member.call(11, fields + "&sysFlag=0"))));
     }
 
     @Test

@@ -273,6 +273,8 @@ public final class QueueConsumer {
         GroupMember.Subscription own = subscriptionTo(topic).orElse(null);
         QueueProgress progress = progress(topic, queue);
         return position(topic, queue)
+                .thenComposeAsync(
+                        position -> retainPosition(topic, queue, position), broker.scheduler)
                 .thenApplyAsync(
                         position -> {
                             long offset =
@@ -284,6 +286,34 @@ public final class QueueConsumer {
                             return offset;
                         },
                         broker.scheduler);
+    }
+
+    /// Stores the position of a filter that is new in a shared topic. Its members may leave before
+    /// any commit, and the other filters would then move the group past their messages.
+    private CompletableFuture<Position> retainPosition(
+            TopicView topic, int queue, Position position) {
+        int reader = view.readerOf(member, nameOf(topic));
+        List<Integer> active = view.activeReaders(nameOf(topic));
+        List<Integer> covered = view.coveredReaders(nameOf(topic));
+        if (!active.contains(reader)
+                || covered.contains(reader)
+                || position.offset() == GroupOffsetStore.NONE
+                || position.byReader().containsKey(reader)) {
+            return completedFuture(position);
+        }
+        retainFilters(view.subscriptionsTo(nameOf(topic)));
+        // A commit with active readers moves no position back, so offset 0 only adds the missing
+        // ones.
+        Commit unchanged = new Commit(topic.partitionId(queue), 0, reader, active, covered);
+        return broker.offsets
+                .commit(key, unchanged, storedFilter(topic))
+                .thenApply(
+                        error -> {
+                            if (!error.isEmpty()) {
+                                throw BrokerException.unavailable(error);
+                            }
+                            return position;
+                        });
     }
 
     /// Completes when the offset is durable.
