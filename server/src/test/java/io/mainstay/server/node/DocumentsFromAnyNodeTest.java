@@ -143,6 +143,14 @@ class DocumentsFromAnyNodeTest {
         await(() -> !problems.get().isEmpty());
         assertThat(problems.get().toString()).doesNotContainIgnoringCase("secret");
         assertThat(gateway.router().routes().getFirst().id()).isEqualTo("one");
+        publish(
+                a,
+                ROUTES,
+                routes.formatted("script", "Path")
+                        .replace("}]", ",\"filters\":[\"RequestScript=return\"]}]"));
+        await(() -> problems.get().toString().contains("gateway.document-reads-data"));
+        assertThat(gateway.router().routes().getFirst().id()).isEqualTo("one");
+
         publish(a, ROUTES, routes.formatted("two", "Path"));
         await(
                 () ->

@@ -51,14 +51,16 @@ final class FilterLevels {
                         .formatted(String.join(", ", newFilters(command))));
     }
 
+    static Stream<Clause> filtersOf(RoutePlan plan) {
+        return Stream.concat(
+                plan.defaultFilters().stream(),
+                plan.routes().stream().flatMap(route -> route.filters().stream()));
+    }
+
     private static List<String> newFilters(GatewayCommand command) {
         Stream<Clause> filters =
                 switch (command) {
-                    case GatewayCommand.Replace(_, _, RoutePlan plan) ->
-                            Stream.concat(
-                                    plan.defaultFilters().stream(),
-                                    plan.routes().stream()
-                                            .flatMap(route -> route.filters().stream()));
+                    case GatewayCommand.Replace(_, _, RoutePlan plan) -> filtersOf(plan);
                     case GatewayCommand.Put put -> put.route().filters().stream();
                     // A stored version has passed this check, and the level never falls.
                     case GatewayCommand.Remove _, GatewayCommand.Restore _ -> Stream.empty();

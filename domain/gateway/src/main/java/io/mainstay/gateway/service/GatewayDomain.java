@@ -51,6 +51,13 @@ public final class GatewayDomain implements Domain {
                     "",
                     "Configuration document with the routes, as [[namespace/]group/]name, in a format of route files. Imported whenever it changes. Use the same value on all nodes.");
 
+    private static final Setting DOCUMENT_READS_DATA =
+            Setting.of(
+                    Type.SWITCH,
+                    "gateway.document-reads-data",
+                    "false",
+                    "Allow RequestScript and StaticFiles in gateway.document. Its publishers can then read the Redis keys and static files of all namespaces. Use the same value on all nodes.");
+
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
     private @Nullable GatewayService service;
@@ -66,7 +73,7 @@ public final class GatewayDomain implements Domain {
         return new DomainFactory() {
             @Override
             public List<Setting> settings() {
-                return List.of(CONFIG, DOCUMENT);
+                return List.of(CONFIG, DOCUMENT, DOCUMENT_READS_DATA);
             }
 
             @Override
@@ -139,6 +146,7 @@ public final class GatewayDomain implements Domain {
             documentWatcher =
                     new RouteDocumentWatcher(
                             RouteDocumentWatcher.parseKey(document),
+                            context.settings().isOn(DOCUMENT_READS_DATA.key()),
                             context.services().get(Documents.class),
                             gateway,
                             context.platform().threads());

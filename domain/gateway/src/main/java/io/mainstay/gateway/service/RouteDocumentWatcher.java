@@ -14,6 +14,7 @@ import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.file.RouteFileReader;
 import io.mainstay.gateway.file.RouteFileReader.ReadResult;
+import io.mainstay.gateway.plan.Clause;
 import io.mainstay.platform.Threads;
 
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -39,7 +41,11 @@ final class RouteDocumentWatcher implements AutoCloseable {
     private static final DocumentClient CLIENT =
             new DocumentClient("gateway", "", "mainstay-gateway", Map.of());
 
+    /// The filters that can send a namespace's data to a client.
+    private static final Set<String> DATA_FILTERS = Set.of("RequestScript", "StaticFiles");
+
     private final DocumentKey key;
+    private final boolean mayReadData;
     private final Documents documents;
     private final Gateway gateway;
     private final Threads threads;
@@ -50,8 +56,14 @@ final class RouteDocumentWatcher implements AutoCloseable {
     /// Empty while the routes follow the document.
     private volatile String problem = "";
 
-    RouteDocumentWatcher(DocumentKey key, Documents documents, Gateway gateway, Threads threads) {
+    RouteDocumentWatcher(
+            DocumentKey key,
+            boolean mayReadData,
+            Documents documents,
+            Gateway gateway,
+            Threads threads) {
         this.key = key;
+        this.mayReadData = mayReadData;
         this.documents = documents;
         this.gateway = gateway;
         this.threads = threads;
@@ -128,6 +140,13 @@ final class RouteDocumentWatcher implements AutoCloseable {
                     "is invalid at revision "
                             + document.revision()
                             + (line == 0 ? "" : ", line " + line));
+            return;
+        }
+        if (!mayReadData
+                && FilterLevels.filtersOf(result.plan())
+                        .map(Clause::name)
+                        .anyMatch(DATA_FILTERS::contains)) {
+            report("has RequestScript or StaticFiles, which need gateway.document-reads-data");
             return;
         }
         var change =
