@@ -69,6 +69,7 @@
     <module>console</module>
     <module>cli</module>
     <module>server</module>
+    <module>client/junit</module>
     <module>testkit</module>
     <module>packaging</module>
     <module>demo/service</module>

@@ -20,6 +20,7 @@
     <dependencies>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions-spring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-spring</artifactId><version>${project.version}</version></dependency>

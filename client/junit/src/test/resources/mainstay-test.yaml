@@ -1,0 +1,1 @@
+node.id: from-the-file
