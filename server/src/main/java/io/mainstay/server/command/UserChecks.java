@@ -19,6 +19,7 @@ final class UserChecks {
         return Stream.of(
                         check(dataDir, "management-users", LegacyManagementUsers.WARNING),
                         check(dataDir, "home-namespaces", UserWarningFile.NO_RIGHTS_IN_HOME),
+                        check(dataDir, "weak-passwords", UserWarningFile.WEAK_PASSWORDS),
                         check(dataDir, "open-networks", UserWarningFile.OPEN_NETWORKS))
                 .flatMap(findings -> findings)
                 .toList();

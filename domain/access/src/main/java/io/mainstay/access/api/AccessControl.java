@@ -169,6 +169,12 @@ public interface AccessControl {
     /// [WriteCondition.Failure] unless the condition holds for the resource's [version][AccessVersions].
     AccessControl when(WriteCondition condition);
 
+    /// Returns an API that also accepts short passwords, and records [weak][WeakPasswords] ones.
+    AccessControl allowingWeakPasswords();
+
+    /// Returns the users whose current password was recorded as weak, sorted.
+    List<String> usersWithWeakPasswords();
+
     /// Generates a secret of 256 random bits.
     String newToken();
 

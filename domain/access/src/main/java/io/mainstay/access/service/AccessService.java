@@ -16,6 +16,7 @@ import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.api.VerificationResult;
+import io.mainstay.access.api.WeakPasswords;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.state.AccessConditions;
 import io.mainstay.access.state.AccessMachine;
@@ -69,6 +70,8 @@ public final class AccessService implements AccessControl {
     /// The condition of every [AccessCommand.Put]; see [#when].
     private final WriteCondition condition;
 
+    private final boolean allowsWeakPasswords;
+
     /// Checked when the user does not exist, so that the response time does not reveal which users
     /// exist.
     private volatile @Nullable String dummyHash;
@@ -81,15 +84,18 @@ public final class AccessService implements AccessControl {
         this.hashExecutor = hashExecutor;
         this.passwordCache = new VerifiedPasswordCache();
         this.condition = WriteCondition.ALWAYS;
+        this.allowsWeakPasswords = false;
     }
 
-    private AccessService(AccessService shared, WriteCondition condition) {
+    private AccessService(
+            AccessService shared, WriteCondition condition, boolean allowsWeakPasswords) {
         this.machine = shared.machine;
         this.meta = shared.meta;
         this.commands = shared.commands;
         this.hashExecutor = shared.hashExecutor;
         this.passwordCache = shared.passwordCache;
         this.condition = condition;
+        this.allowsWeakPasswords = allowsWeakPasswords;
     }
 
     /// @param meta the group that runs `machine`
@@ -99,7 +105,20 @@ public final class AccessService implements AccessControl {
 
     @Override
     public AccessService when(WriteCondition newCondition) {
-        return new AccessService(this, newCondition);
+        return new AccessService(this, newCondition, allowsWeakPasswords);
+    }
+
+    @Override
+    public AccessService allowingWeakPasswords() {
+        return new AccessService(this, condition, true);
+    }
+
+    @Override
+    public List<String> usersWithWeakPasswords() {
+        return machine.view().users().values().stream()
+                .filter(user -> PasswordHasher.isMarkedWeak(user.passwordHash()))
+                .map(UserRecord::name)
+                .toList();
     }
 
     @Override
@@ -349,16 +368,14 @@ public final class AccessService implements AccessControl {
             Consumer<Result<Long>> done,
             Function<String, AccessCommand> command) {
         int length = password.length();
-        if (length < AccessLimits.MIN_PASSWORD_LENGTH
-                || length > AccessLimits.MAX_PASSWORD_LENGTH) {
+        int minLength = allowsWeakPasswords ? 1 : AccessLimits.MIN_PASSWORD_LENGTH;
+        if (length < minLength || length > AccessLimits.MAX_PASSWORD_LENGTH) {
             done.accept(
                     new Result.Rejected<>(
                             Result.Kind.INVALID,
                             "password must have %d to %d characters, not %d"
                                     .formatted(
-                                            AccessLimits.MIN_PASSWORD_LENGTH,
-                                            AccessLimits.MAX_PASSWORD_LENGTH,
-                                            length)));
+                                            minLength, AccessLimits.MAX_PASSWORD_LENGTH, length)));
         } else if (user(name).isPresent() || validateName(name, done)) {
             submitHashing(done, () -> propose(command.apply(hashFor(name, password)), done));
         }
@@ -368,6 +385,9 @@ public final class AccessService implements AccessControl {
     private String hashFor(String name, String password) {
         UserRecord user = machine.view().users().get(name);
         String hash = PasswordHasher.hash(password);
+        if (allowsWeakPasswords && WeakPasswords.isWeak(name, password)) {
+            hash += PasswordHasher.WEAK_MARK;
+        }
         return user == null
                 ? hash
                 : StoredScramSecrets.append(

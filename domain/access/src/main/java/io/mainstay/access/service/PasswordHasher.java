@@ -25,6 +25,10 @@ final class PasswordHasher {
     /// Stored instead of a hash for a user without a password. Matches no password.
     static final String NONE = "none:";
 
+    /// Follows the hash of a weak password, so that a new password removes it. Earlier releases
+    /// ignore the line.
+    static final String WEAK_MARK = "\nweak";
+
     private static final int MEMORY_KIB = HashAlgorithm.ARGON_2_MEMORY_KIB;
     private static final int ROUNDS = 2;
     private static final int LANES = 1;
@@ -33,6 +37,10 @@ final class PasswordHasher {
     private static final String ARGON_2_PREFIX = "$argon2";
 
     private PasswordHasher() {}
+
+    static boolean isMarkedWeak(String stored) {
+        return stored.contains(WEAK_MARK);
+    }
 
     static String hash(String password) {
         return Password.hash(password)

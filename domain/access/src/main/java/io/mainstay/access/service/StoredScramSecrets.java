@@ -44,6 +44,9 @@ final class StoredScramSecrets {
 
     static String append(String hash, List<ScramSecret> secrets) {
         StringBuilder stored = new StringBuilder(strip(hash));
+        if (PasswordHasher.isMarkedWeak(hash)) {
+            stored.append(PasswordHasher.WEAK_MARK);
+        }
         secrets.forEach(secret -> stored.append('\n').append(secret.encode()));
         return stored.toString();
     }

@@ -56,6 +56,13 @@ public final class UserWarningFile {
                     "Clients need no credentials",
                     "give them credentials, then run 'mainstay access close'");
 
+    public static final Warning WEAK_PASSWORDS =
+            new Warning(
+                    "weak-passwords.txt",
+                    AccessControl::usersWithWeakPasswords,
+                    "Users have weak passwords",
+                    "run 'mainstay user password NAME', and give the new password to the user's applications");
+
     private static final Logger LOG = LoggerFactory.getLogger(UserWarningFile.class);
 
     private final Warning warning;

@@ -637,7 +637,8 @@ paths:
               additionalProperties: false
               properties:
                 role: { $ref: "#/components/schemas/Role" }
-                password: { $ref: "#/components/schemas/Password" }
+                password: { type: string, format: password, minLength: 1, maxLength: 256, description: At least 8 characters without `allowWeakPassword`. }
+                allowWeakPassword: { type: boolean, default: false, description: "Accepts a short password. `mainstay doctor` names the user while its password is short or well known." }
                 namespaces: { $ref: "#/components/schemas/Namespaces" }
                 home: { $ref: "#/components/schemas/Home" }
       responses:

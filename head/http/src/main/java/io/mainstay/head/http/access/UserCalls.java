@@ -102,7 +102,8 @@ final class UserCalls {
             @Nullable String role,
             @Nullable String password,
             @Nullable List<String> namespaces,
-            @Nullable String home) {}
+            @Nullable String home,
+            boolean allowWeakPassword) {}
 
     private void put(AdminRequest request) {
         request.readBody(
@@ -117,20 +118,25 @@ final class UserCalls {
                     // The local view selects the command and supplies omitted fields, so the
                     // condition must hold for it too.
                     WriteCondition condition = request.condition();
+                    AccessControl conditional =
+                            (body.allowWeakPassword() ? access.allowingWeakPasswords() : access)
+                                    .when(condition);
                     if (!condition.holds(existing == null ? null : AccessVersions.of(existing))) {
                         request.rejectCondition(condition, "user " + request.pathParam(0));
                     } else if (existing == null) {
-                        add(request, role, password, namespaces, home);
+                        add(request, conditional, role, password, namespaces, home);
                     } else if (home != null) {
-                        updateWithHome(request, existing, role, password, namespaces, home);
+                        updateWithHome(
+                                request, conditional, existing, role, password, namespaces, home);
                     } else {
-                        update(request, existing, role, password, namespaces);
+                        update(request, conditional, existing, role, password, namespaces);
                     }
                 });
     }
 
     private void add(
             AdminRequest request,
+            AccessControl conditional,
             @Nullable Role requestedRole,
             @Nullable String requestedPassword,
             @Nullable List<String> requestedNamespaces,
@@ -167,7 +173,6 @@ final class UserCalls {
                                         closed,
                                         generated,
                                         revision));
-        AccessControl conditional = access.when(request.condition());
         if (home.equals(NamespaceName.DEFAULT)) {
             conditional.putUser(name, role, namespaces, password, response);
         } else {
@@ -201,15 +206,15 @@ final class UserCalls {
 
     private void update(
             AdminRequest request,
+            AccessControl conditional,
             UserInfo existing,
             @Nullable Role role,
             @Nullable String password,
             @Nullable List<String> namespaces)
             throws BadRequestException {
         String name = existing.name();
-        AccessControl conditional = access.when(request.condition());
         if (namespaces != null) {
-            updateWithNamespaces(request, name, role, password, namespaces);
+            updateWithNamespaces(request, conditional, name, role, password, namespaces);
         } else if (role != null && password != null) {
             String description = "user " + name + " = " + role + " with a new password";
             conditional.putUser(name, role, password, responder(request, name, description));
@@ -229,6 +234,7 @@ final class UserCalls {
 
     private void updateWithHome(
             AdminRequest request,
+            AccessControl conditional,
             UserInfo existing,
             @Nullable Role requestedRole,
             @Nullable String password,
@@ -242,7 +248,6 @@ final class UserCalls {
                         requestedNamespaces,
                         role == Role.ADMIN ? List.of() : existing.namespaces());
         requireRightsInHome(home, namespaces);
-        AccessControl conditional = access.when(request.condition());
         if (requestedRole == null && password == null && requestedNamespaces == null) {
             conditional.changeHome(
                     name, home, responder(request, name, "user " + name + homeSuffix(home)));
@@ -262,12 +267,12 @@ final class UserCalls {
 
     private void updateWithNamespaces(
             AdminRequest request,
+            AccessControl conditional,
             String name,
             @Nullable Role role,
             @Nullable String password,
             List<String> namespaces)
             throws BadRequestException {
-        AccessControl conditional = access.when(request.condition());
         String scope = namespaces.isEmpty() ? " in all namespaces" : namespaceSuffix(namespaces);
         if (role != null && password != null) {
             String description = "user " + name + " = " + role + scope + " with a new password";

@@ -118,7 +118,7 @@ class UserCallsTest {
                     ann       | {"role":"KING"}                        | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
                     ann       | {}                                     | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
                     ann       | {"role":7}                             | role     | a string
-                    ann       | {"role":"VIEWER","passwort":"x"}       | field    | home, namespaces, password, role
+                    ann       | {"role":"VIEWER","passwort":"x"}       | field    | allowWeakPassword, home, namespaces, password, role
                     ann       | {"role":"VIEWER","role":"ADMIN"}       | json     | an object
                     ann       | ["role"]                               | json     | an object
                     ann       | {"role":                               | json     | an object
