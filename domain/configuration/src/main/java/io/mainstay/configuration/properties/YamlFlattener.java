@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// Flattens a YAML or JSON file to properties, as Spring Boot does. Tags never instantiate objects.
@@ -90,6 +91,49 @@ public final class YamlFlattener {
             throw new PropertyFileException(0, "invalid YAML: " + e.getMessage());
         }
         return documents;
+    }
+
+    /// Returns the first document as nested maps, lists and strings, for keys that may contain dots.
+    /// A null is an empty string, and tags are ignored.
+    ///
+    /// @param onValue transforms each scalar value
+    public static Object readTree(String text, PropertyLimits limits, UnaryOperator<String> onValue)
+            throws PropertyFileException {
+        // Checks the syntax, the depth and the expanded size.
+        readVerbatimKeys(text, limits);
+        LoadSettings settings =
+                LoadSettings.builder()
+                        .setCodePointLimit(Integer.MAX_VALUE)
+                        .setBufferSize(text.length() + 1)
+                        .build();
+        try {
+            Node root =
+                    new YamlTree(new ParserImpl(settings, new StreamReader(settings, text)), limits)
+                            .nextDocument();
+            return root == null ? "" : new YamlFlattener(false, true, limits).toTree(root, onValue);
+        } catch (MarkedYamlEngineException e) {
+            throw new PropertyFileException(0, "invalid YAML: " + e.getProblem());
+        }
+    }
+
+    private Object toTree(Node node, UnaryOperator<String> onValue) throws PropertyFileException {
+        return switch (node) {
+            case Scalar scalar -> value(scalar).equals("") ? "" : onValue.apply(scalar.text());
+            case Sequence sequence -> {
+                List<Object> list = new ArrayList<>();
+                for (Node element : sequence.elements()) {
+                    list.add(toTree(element, onValue));
+                }
+                yield list;
+            }
+            case Mapping mapping -> {
+                Map<String, Object> map = new LinkedHashMap<>();
+                for (Map.Entry<String, Node> member : members(mapping, 0).entrySet()) {
+                    map.put(member.getKey(), toTree(member.getValue(), onValue));
+                }
+                yield map;
+            }
+        };
     }
 
     private String rootKey(Node root) throws PropertyFileException {
