@@ -110,6 +110,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <druid.version>1.2.28</druid.version>
     <errorprone.version>2.50.0</errorprone.version>
     <!-- Warnings do not fail the build, and they slow down the compiler. Set this property to an empty value to see them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
@@ -377,6 +378,7 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus-jose-jwt.version}</version></dependency>
+      <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>${druid.version}</version></dependency>
       <dependency>
         <groupId>org.eclipse.jgit</groupId><artifactId>org.eclipse.jgit</artifactId><version>${jgit.version}</version>
         <!-- Only the Bloom filters of commit graphs use it. -->

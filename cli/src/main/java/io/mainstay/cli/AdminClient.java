@@ -12,6 +12,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -55,6 +56,16 @@ public final class AdminClient {
         this.authorization = authorization;
         this.sslContext = sslContext;
         this.timeout = timeout;
+    }
+
+    /// Returns a client of the same node that logs in as another user.
+    public AdminClient withLogin(String user, String password) {
+        return new AdminClient(server, basicAuthorization(user, password), sslContext, timeout);
+    }
+
+    static String basicAuthorization(String user, String password) {
+        String pair = user + ":" + password;
+        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     }
 
     /// TLS gets the full timeout, because the handshake is slow in a cold JVM.

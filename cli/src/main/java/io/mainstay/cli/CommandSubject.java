@@ -8,7 +8,9 @@ import java.util.List;
 
 /// The subjects by which `mainstay --help` and the command reference group the top-level commands.
 public enum CommandSubject {
-    NODES("Nodes and cluster", "start status top cluster config doctor backup restore journal"),
+    NODES(
+            "Nodes and cluster",
+            "start status top cluster config doctor migrate backup restore journal"),
     SERVICES("Service registry and gateway", "registry route"),
     DOCUMENTS("Configuration documents", "document"),
     QUEUES(

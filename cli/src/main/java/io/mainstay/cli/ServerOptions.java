@@ -6,10 +6,8 @@ import picocli.CommandLine.Option;
 
 import java.io.Console;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.function.Predicate;
 
 /// The options that select a node and the credentials. A password is never an argument, because
@@ -192,8 +190,7 @@ public final class ServerOptions {
         }
         passwordOwner = name;
         password = password(name);
-        String pair = name + ":" + password;
-        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+        return AdminClient.basicAuthorization(name, password);
     }
 
     private static String password(String user) {

@@ -9,6 +9,7 @@ import io.mainstay.server.command.CompletionCommand;
 import io.mainstay.server.command.ConfigCommand;
 import io.mainstay.server.command.DoctorCommand;
 import io.mainstay.server.command.JournalCommand;
+import io.mainstay.server.command.MigrateCommand;
 import io.mainstay.server.command.NodeStarter;
 import io.mainstay.server.command.RecoverCommand;
 import io.mainstay.server.command.RestoreCommand;
@@ -85,6 +86,7 @@ public final class Main implements Runnable {
                         .extend("user", UserInitCommand.class)
                         .extend("cluster", ClusterUpCommand.class, RecoverCommand.class)
                         .add("start", () -> new StartCommand(starter))
+                        .add("migrate", MigrateCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)
                         .add("config", ConfigCommand::new)

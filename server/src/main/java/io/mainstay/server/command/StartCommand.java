@@ -6,6 +6,7 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
+import io.mainstay.server.config.MigrationSettings;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
 
@@ -49,6 +50,13 @@ public final class StartCommand implements Callable<Integer> {
     private boolean pauseOutgoingCalls;
 
     @Option(
+            names = "--plan",
+            paramLabel = "FILE",
+            description =
+                    "Applies a plan of 'mainstay migrate'; the same as -X migration.plan=FILE.")
+    private @Nullable String plan;
+
+    @Option(
             names = "--ready-file",
             paramLabel = "FILE",
             description =
@@ -77,6 +85,9 @@ public final class StartCommand implements Callable<Integer> {
     public Integer call() {
         if (pauseOutgoingCalls) {
             options.set("transactions.pause-outgoing-calls", "true");
+        }
+        if (plan != null) {
+            options.set(MigrationSettings.PLAN.key(), plan);
         }
         NodeConfig config = options.load();
         Console console = System.console();

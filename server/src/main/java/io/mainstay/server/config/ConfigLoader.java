@@ -10,10 +10,12 @@ import io.mainstay.head.base.TlsSettings;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 import io.mainstay.server.config.ResolvedConfig.Value;
+import io.mainstay.server.migrate.plan.PlanFile;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -106,11 +108,38 @@ public final class ConfigLoader {
         loader.applyEnvironment(environment);
         flags.forEach(
                 (key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
+        loader.applyPlan();
         loader.validateCombinations();
         if (!loader.problems.isEmpty()) {
             throw new ConfigException(loader.problems);
         }
         return new ResolvedConfig(settings, loader.values);
+    }
+
+    /// Sets the keys of the migration plan that no layer has set.
+    private void applyPlan() {
+        ResolvedConfig given = new ResolvedConfig(settings, values);
+        MigrationSettings.check(given).forEach(problem -> report(given, problem));
+        Path file = given.path(MigrationSettings.PLAN.key()).orElse(null);
+        if (file == null) {
+            return;
+        }
+        try {
+            for (Map.Entry<String, String> setting : PlanFile.read(file).settings().entrySet()) {
+                Value current = values.get(setting.getKey());
+                if (current == null || current.origin().layer() == Layer.DEFAULT) {
+                    set(
+                            setting.getKey(),
+                            setting.getValue(),
+                            new ConfigOrigin(Layer.FILE, file.toString()));
+                }
+            }
+        } catch (IOException e) {
+            report(
+                    given,
+                    new SettingViolation(
+                            MigrationSettings.PLAN.key(), String.valueOf(e.getMessage())));
+        }
     }
 
     private void applyEnvironment(Map<String, String> variables) {

@@ -59,6 +59,8 @@ public final class SettingsCatalog {
         addBackupSettings(settings);
         modules.domains().forEach(domain -> settings.addAll(domain.settings()));
         addTelemetrySettings(settings);
+        settings.add(MigrationSettings.PLAN);
+        settings.add(MigrationSettings.OPEN_NETWORKS);
         Map<String, Setting> byKey = new LinkedHashMap<>();
         for (Setting setting : settings) {
             Setting duplicate = byKey.putIfAbsent(setting.key(), setting);

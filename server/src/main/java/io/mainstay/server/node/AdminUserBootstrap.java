@@ -60,6 +60,20 @@ public final class AdminUserBootstrap {
         }
     }
 
+    /// Creates the admin that the users of a migration plan need, unless users exist.
+    static void createForPlan(String name, AccessControl access) throws IOException {
+        if (access.isAuthRequired()) {
+            return;
+        }
+        String password = System.getenv(NewPasswordOptions.ENV_VARIABLE);
+        if (password == null || password.isEmpty()) {
+            throw new NodeStartException(
+                    "migration.plan has users, so the node needs an admin: set MAINSTAY_NEW_PASSWORD, or run 'mainstay user init %s' first"
+                            .formatted(name));
+        }
+        create(access, name, password);
+    }
+
     private static void create(AccessControl access, String name, String password)
             throws IOException {
         try {

@@ -74,6 +74,7 @@ import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.migrate.apply.StartupPlan;
 import io.mainstay.server.objectstore.NodeTiering;
 import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.trace.NodeTracing;
@@ -131,6 +132,11 @@ public final class ServerNode implements StartedNode {
             node.parts.add(core);
             core.startPlacement();
             services.get(NodeTiering.class).startUploads(core.groups().clusterId());
+            StartupPlan plan = StartupPlan.findPending(config);
+            if (plan != null && plan.needsAdmin()) {
+                AdminUserBootstrap.createForPlan(
+                        plan.adminName(), services.get(AccessControl.class));
+            }
             AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
             UserWarningFile.watch(
@@ -139,6 +145,10 @@ public final class ServerNode implements StartedNode {
                     core.platform());
             UserWarningFile.watch(
                     UserWarningFile.OPEN_NETWORKS,
+                    services.get(AccessControl.class),
+                    core.platform());
+            UserWarningFile.watch(
+                    UserWarningFile.WEAK_PASSWORDS,
                     services.get(AccessControl.class),
                     core.platform());
             progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
@@ -155,6 +165,10 @@ public final class ServerNode implements StartedNode {
             core.cluster().onStarted(listeners.published(node.addresses()));
             node.watchAddresses(bound -> core.cluster().setListeners(listeners.published(bound)));
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
+            if (plan != null) {
+                progress.step(() -> "applying the migration plan");
+                plan.apply(node.addresses(), services.get(AccessControl.class));
+            }
             node.hasStarted = true;
             LOG.info("node {} is ready: {}", core.cluster().name(), node.addresses());
             return node;

@@ -1,0 +1,5 @@
+spring:
+  rabbitmq:
+    host: rabbit
+    virtual-host: /shop
+    username: orders

@@ -1,0 +1,5 @@
+spring:
+  rabbitmq:
+    host: mq.example.org
+    virtual-host: /shop
+    username: orders

@@ -1,0 +1,352 @@
+package io.mainstay.server.migrate.planner;
+
+import io.mainstay.common.NamespaceName;
+import io.mainstay.server.migrate.project.MigrationReport.Section;
+import io.mainstay.server.migrate.project.SpringApplication;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Finds the servers that an application uses, from the standard properties of their Spring clients.
+final class ClientFinder {
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "(?:(?<scheme>[\\w+]+)://)?(?:(?<login>[^/]*)@)?(?<host>\\[[\\p{XDigit}:.]+]|[\\w.-]+)(?::(?<port>\\d{1,5}))?(?<path>/[^?]*)?(?:\\?.*)?");
+
+    private final SpringApplication application;
+    private final PlanDraft draft;
+    private final List<MiddlewareClient> clients = new ArrayList<>();
+
+    private ClientFinder(SpringApplication application, PlanDraft draft) {
+        this.application = application;
+        this.draft = draft;
+    }
+
+    static List<MiddlewareClient> find(SpringApplication application, PlanDraft draft) {
+        ClientFinder finder = new ClientFinder(application, draft);
+        finder.findNacos("discovery");
+        finder.findNacos("config");
+        finder.findRegistries();
+        finder.findConfigServer();
+        finder.findRedis();
+        finder.findQueueBrokers();
+        finder.findRocketMq();
+        finder.findKafka();
+        finder.findSeata();
+        finder.reportOthers();
+        return finder.clients;
+    }
+
+    private void findNacos(String part) {
+        if (NacosReferences.isUsed(application, part)) {
+            UnaryOperator<String> value = key -> NacosReferences.value(application, part, key);
+            add(
+                    Middleware.NACOS,
+                    value.apply("server-addr"),
+                    value.apply("username"),
+                    value.apply("password"),
+                    NacosReferences.namespace(value.apply("namespace")));
+        }
+    }
+
+    private void findRegistries() {
+        if (isUsed("eureka.client")
+                || (application.has("eureka.instance") && !application.has("eureka.client"))) {
+            add(
+                    Middleware.EUREKA,
+                    application.value(
+                            "eureka.client.service-url.default-zone", "eureka.client.service-url"),
+                    "",
+                    "");
+        }
+        if (isUsed("spring.cloud.zookeeper")) {
+            add(
+                    Middleware.ZOOKEEPER,
+                    application.value("spring.cloud.zookeeper.connect-string"),
+                    "",
+                    "");
+        }
+        String dubbo = application.value("dubbo.registry.address");
+        UnaryOperator<String> value =
+                key ->
+                        application.valueOr(
+                                NacosReferences.parameter(dubbo, key, ""),
+                                "dubbo.registry." + key,
+                                "dubbo.registry.parameters." + key);
+        if (dubbo.matches("(nacos|zookeeper)://.*")) {
+            add(
+                    dubbo.startsWith("nacos") ? Middleware.NACOS : Middleware.ZOOKEEPER,
+                    dubbo,
+                    value.apply("username"),
+                    value.apply("password"),
+                    NacosReferences.namespace(value.apply("namespace")));
+        }
+    }
+
+    private void findConfigServer() {
+        if (!ConfigServerPlanner.isClient(application)) {
+            return;
+        }
+        String imported =
+                application.imports().stream()
+                        .filter(each -> each.startsWith("configserver:"))
+                        .reduce("", (_, later) -> later.substring("configserver:".length()));
+        add(
+                Middleware.CONFIG_SERVER,
+                imported.isEmpty() ? application.value("spring.cloud.config.uri") : imported,
+                application.valueOr("user", "spring.cloud.config.username"),
+                application.value("spring.cloud.config.password"));
+        if (application.value("spring.cloud.config.discovery.enabled").equalsIgnoreCase("true")) {
+            manual(
+                    "Set spring-config.advertised-host and spring-config.service for the applications that discover Config Server");
+        }
+    }
+
+    private void findRedis() {
+        String prefix =
+                application.has("spring.data.redis.host") || !application.has("spring.redis")
+                        ? "spring.data.redis"
+                        : "spring.redis";
+        if (!application.has(prefix)) {
+            return;
+        }
+        add(
+                Middleware.REDIS,
+                application.valueOr(
+                        hostAndPort(prefix, Middleware.REDIS),
+                        prefix + ".url",
+                        prefix + ".cluster.nodes"),
+                application.valueOr("default", prefix + ".username"),
+                application.value(prefix + ".password"));
+        if (application.has(prefix + ".sentinel")) {
+            manual("Point the Sentinel nodes of these applications to port 26379 of Mainstay");
+        }
+        if (!application.value(prefix + ".database").matches("\\d?|1[0-5]")) {
+            manual("Select a Redis database from 0 to 15 in");
+        }
+        checkTls(Middleware.REDIS, application.value(prefix + ".ssl.enabled", prefix + ".ssl"));
+    }
+
+    private void findQueueBrokers() {
+        String rabbit = "spring.rabbitmq";
+        if (application.has(rabbit)) {
+            add(
+                    Middleware.RABBITMQ,
+                    application.valueOr(
+                            hostAndPort(rabbit, Middleware.RABBITMQ), rabbit + ".addresses"),
+                    application.valueOr("guest", rabbit + ".username"),
+                    application.valueOr("guest", rabbit + ".password"),
+                    application.valueOr("/", rabbit + ".virtual-host"));
+            checkTls(Middleware.RABBITMQ, application.value(rabbit + ".ssl.enabled"));
+        }
+        String broker = application.value("spring.activemq.broker-url");
+        if (application.has("spring.activemq") && !broker.startsWith("vm:")) {
+            add(
+                    Middleware.ACTIVEMQ,
+                    broker.replaceAll("^failover:/*\\(?|\\).*", ""),
+                    application.value("spring.activemq.user"),
+                    application.value("spring.activemq.password"),
+                    "/");
+        }
+    }
+
+    private void findRocketMq() {
+        for (String prefix :
+                List.of(
+                        "rocketmq.producer",
+                        "rocketmq.consumer",
+                        "spring.cloud.stream.rocketmq.binder")) {
+            String servers = application.value(prefix + ".name-server", "rocketmq.name-server");
+            boolean isOnlyConsumer =
+                    prefix.endsWith("consumer") && !application.has("rocketmq.producer");
+            if (!servers.isEmpty() && (application.has(prefix) || isOnlyConsumer)) {
+                add(
+                        Middleware.ROCKETMQ,
+                        servers,
+                        application.value(prefix + ".access-key"),
+                        application.value(prefix + ".secret-key"));
+            }
+        }
+    }
+
+    private void findKafka() {
+        String binder = "spring.cloud.stream.kafka.binder";
+        if (!application.has("spring.kafka") && !application.has(binder)) {
+            return;
+        }
+        String jaas =
+                application.value(
+                        "spring.kafka.properties.sasl.jaas.config",
+                        binder + ".configuration.sasl.jaas.config");
+        UnaryOperator<String> option =
+                name ->
+                        Pattern.compile(name + "\\s*=\\s*(['\"])(.*?)\\1")
+                                .matcher(jaas)
+                                .results()
+                                .map(match -> match.group(2))
+                                .findFirst()
+                                .orElse("");
+        add(
+                Middleware.KAFKA,
+                application.value(
+                        "spring.kafka.bootstrap-servers",
+                        "spring.kafka.producer.bootstrap-servers",
+                        "spring.kafka.consumer.bootstrap-servers",
+                        binder + ".brokers"),
+                option.apply("username"),
+                option.apply("password"));
+        String protocol =
+                application.value(
+                        "spring.kafka.security.protocol",
+                        "spring.kafka.properties.security.protocol",
+                        binder + ".configuration.security.protocol");
+        checkTls(Middleware.KAFKA, protocol);
+        if (!protocol.matches("(?i)|plaintext") && !jaas.contains("PlainLoginModule")) {
+            draft.logins.requireLogin(Middleware.KAFKA);
+            manual("Set up the Kafka login of these applications; only SASL PLAIN moves");
+        }
+    }
+
+    private void findSeata() {
+        if (!isUsed("seata")) {
+            return;
+        }
+        String registry =
+                application.valueOr("file", "seata.registry.type").toLowerCase(Locale.ROOT);
+        if (registry.equals("file")) {
+            add(Middleware.SEATA, application.value("seata.service.grouplist"), "", "");
+        } else {
+            draft.replaced.add(Middleware.SEATA);
+            manual(
+                    "Set seata.registry.types and the related node settings for the applications that find Seata in "
+                            + registry);
+        }
+        if (application.has("seata.access-key")) {
+            draft.logins.requireLogin(Middleware.SEATA);
+        }
+    }
+
+    private void reportOthers() {
+        Map.of(
+                        "spring.cloud.consul",
+                        "Consul",
+                        "spring.cloud.vault",
+                        "Vault",
+                        "xxl.job",
+                        "XXL-JOB",
+                        "spring.cloud.sentinel.transport.dashboard",
+                        "Sentinel's dashboard")
+                .forEach(
+                        (prefix, title) -> {
+                            if (application.has(prefix)) {
+                                draft.report.add(
+                                        Section.STAYS,
+                                        "Servers whose protocol Mainstay lacks",
+                                        title);
+                            }
+                        });
+        for (String prefix :
+                List.of(
+                        "apollo",
+                        "redisson",
+                        "spring.redis.redisson",
+                        "spring.cloud.stream.binders",
+                        "spring.artemis",
+                        "mqtt",
+                        "rocketmq.producer.endpoints")) {
+            if (application.has(prefix)) {
+                manual(
+                        "Check the addresses and logins below '"
+                                + prefix
+                                + "', which are not read, in");
+            }
+        }
+    }
+
+    private boolean isUsed(String prefix) {
+        return application.has(prefix)
+                && !application.value(prefix + ".enabled").equalsIgnoreCase("false");
+    }
+
+    private String hostAndPort(String prefix, Middleware server) {
+        return application.valueOr("localhost", prefix + ".host")
+                + ":"
+                + application.valueOr("" + server.defaultPort, prefix + ".port");
+    }
+
+    private void checkTls(Middleware server, String schemeOrFlag) {
+        if (schemeOrFlag.matches("(?i)true|https|rediss|amqps|.*ssl")) {
+            manual("Set tls.certificate and the TLS port of " + server.title + " for");
+        }
+    }
+
+    private void add(Middleware server, String addresses, String user, String password) {
+        add(server, addresses, user, password, NamespaceName.DEFAULT);
+    }
+
+    /// @param addresses URLs or `host:port`; credentials and a virtual host in them take precedence
+    private void add(
+            Middleware server, String addresses, String user, String password, String scope) {
+        for (String each : (addresses.isEmpty() ? "localhost" : addresses).split("[,;]")) {
+            Matcher address = ADDRESS.matcher(each.strip());
+            if (!address.matches() || port(server, address) > 65_535) {
+                draft.report.add(
+                        Section.QUESTIONS,
+                        "What is the address of "
+                                + server.title
+                                + "? It is not HOST:PORT or a URL in",
+                        application.name());
+                continue;
+            }
+            checkTls(server, String.valueOf(address.group("scheme")));
+            String login = address.group("login");
+            int colon = login == null ? -1 : login.indexOf(':');
+            String path = Objects.requireNonNullElse(address.group("path"), "");
+            if (server == Middleware.CONFIG_SERVER
+                    ? path.length() > 1
+                    : server == Middleware.EUREKA && !path.matches("(/eureka(/v2)?)?/?")) {
+                manual("Remove the context path from the URL of " + server.title + " in");
+            }
+            clients.add(
+                    new MiddlewareClient(
+                            server,
+                            application.name(),
+                            address.group("host").toLowerCase(Locale.ROOT),
+                            port(server, address),
+                            login != null && colon > 0 ? decode(login.substring(0, colon)) : user,
+                            login == null ? password : decode(login.substring(colon + 1)),
+                            server == Middleware.RABBITMQ && path.length() > 1
+                                    ? decode(path.substring(1))
+                                    : scope));
+        }
+    }
+
+    private static int port(Middleware server, Matcher address) {
+        if (address.group("port") != null) {
+            return Integer.parseInt(address.group("port"));
+        }
+        return switch (server == Middleware.NACOS ? "" : String.valueOf(address.group("scheme"))) {
+            case "http" -> 80;
+            case "https" -> 443;
+            default -> server.defaultPort;
+        };
+    }
+
+    private static String decode(String text) {
+        return URLDecoder.decode(
+                text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"),
+                StandardCharsets.UTF_8);
+    }
+
+    private void manual(String step) {
+        draft.report.add(Section.MANUAL, step, application.name());
+    }
+}

@@ -1,0 +1,279 @@
+package io.mainstay.server.migrate.planner;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.VersionCommand;
+import io.mainstay.server.migrate.plan.MigrationPlan;
+import io.mainstay.server.migrate.project.ComposeProject;
+import io.mainstay.server.migrate.project.ComposeService;
+import io.mainstay.server.migrate.project.ComposeVariables;
+import io.mainstay.server.migrate.project.MigrationReport.Section;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// A Compose file that adds one Mainstay service with the host names and ports of the replaced
+/// services, turns those off, and makes their dependents wait for Mainstay.
+public final class ComposeOverride {
+    public static final String NAME = "compose.mainstay.yaml";
+
+    private static final String SERVICE = "mainstay";
+    private static final int NACOS_GRPC_OFFSET = 1_000;
+
+    private final ComposeProject compose;
+    private final List<ComposeService> replaced;
+    private final Set<ComposeService> applications;
+    private final Map<String, Set<String>> aliasesByNetwork = new TreeMap<>();
+    private final Set<String> hostNames = new TreeSet<>();
+    private final Map<Integer, Integer> ports = new TreeMap<>();
+    private final Map<String, String> environment = new TreeMap<>();
+
+    /// @param applications the services that are modules of the project
+    ComposeOverride(
+            PlanDraft draft,
+            ComposeProject compose,
+            List<ComposeService> replaced,
+            Set<ComposeService> applications) {
+        this.compose = compose;
+        this.replaced = replaced;
+        this.applications = applications;
+        replaced.forEach(service -> takeOver(draft, service));
+        publishOwnPort(draft, "http.port");
+        if (!draft.routes.isEmpty()) {
+            publishOwnPort(draft, "gateway.port");
+        }
+        advertise(draft);
+        if (replaced.stream().map(ComposeService::networks).distinct().count() > 1) {
+            draft.report.add(
+                    Section.MANUAL,
+                    "Check that every protocol may be reachable from each of these Compose networks",
+                    String.join(", ", aliasesByNetwork.keySet()));
+        }
+        for (ComposeService service : compose.services()) {
+            if (service.name().equals(SERVICE)) {
+                draft.report.add(
+                        Section.QUESTIONS,
+                        "The Compose project already has a service 'mainstay': select other files with --compose");
+            }
+            List<String> shared = new ArrayList<>(service.mapping("volumes_from").keySet());
+            shared.add(service.text("network_mode"));
+            shared.replaceAll(each -> each.replaceFirst("^(service|container):", ""));
+            if (!replaced.contains(service) && shared.stream().anyMatch(this::isReplaced)) {
+                draft.report.add(
+                        Section.MANUAL,
+                        "Remove network_mode or volumes_from, which names a replaced service, from",
+                        service.name());
+            }
+        }
+    }
+
+    private void takeOver(PlanDraft draft, ComposeService service) {
+        Set<String> names = compose.hostNames(service);
+        hostNames.addAll(names);
+        service.networks()
+                .forEach(
+                        network ->
+                                aliasesByNetwork
+                                        .computeIfAbsent(network, _ -> new TreeSet<>())
+                                        .addAll(names));
+        names.forEach(
+                name ->
+                        draft.report.add(
+                                Section.ADDRESSES,
+                                "Host names of the Compose service mainstay",
+                                name));
+        String source = "service " + service.name();
+        Set<Integer> served = servedPorts(draft);
+        service.publishedPorts()
+                .forEach(
+                        (host, target) -> {
+                            if (served.contains(target)) {
+                                publish(draft, host, target);
+                            } else {
+                                draft.notMoved(source, "port " + target);
+                            }
+                            if (draft.replaced.contains(Middleware.NACOS)
+                                    && target == draft.port("nacos.port")) {
+                                publish(
+                                        draft,
+                                        host + NACOS_GRPC_OFFSET,
+                                        target + NACOS_GRPC_OFFSET);
+                            }
+                        });
+        service.otherPorts().forEach(port -> draft.notMoved(source, "port " + port));
+        if (!service.text("network_mode").isEmpty()) {
+            draft.notMoved(source, "network_mode");
+        }
+        if (service.text("networks").contains("_address")) {
+            draft.notMoved(source, "its fixed IP address");
+        }
+    }
+
+    private static Set<Integer> servedPorts(PlanDraft draft) {
+        Set<Integer> served = new HashSet<>();
+        for (Middleware server : draft.replaced) {
+            served.add(draft.port(server.portKey()));
+            List<String> listeners =
+                    switch (server) {
+                        case RABBITMQ ->
+                                List.of(
+                                        "rabbitmq",
+                                        "rabbitmq-metrics",
+                                        "stomp",
+                                        "stomp-ws",
+                                        "mqtt",
+                                        "mqtt-ws");
+                        case ACTIVEMQ -> List.of("amqp", "stomp", "mqtt");
+                        case ROCKETMQ -> List.of("rocketmq-broker", "rocketmq-vip");
+                        default -> List.of();
+                    };
+            listeners.forEach(listener -> served.add(draft.port(listener + ".port")));
+        }
+        served.add(draft.port("nacos.port") + NACOS_GRPC_OFFSET);
+        return served;
+    }
+
+    private void publishOwnPort(PlanDraft draft, String key) {
+        Set<Integer> taken = new HashSet<>(ports.keySet());
+        compose.services().forEach(service -> taken.addAll(service.publishedPorts().keySet()));
+        int host = draft.port(key);
+        while (taken.contains(host)) {
+            host++;
+        }
+        publish(draft, host, draft.port(key));
+    }
+
+    private void publish(PlanDraft draft, int host, int target) {
+        ports.put(host, target);
+        draft.report.add(
+                Section.ADDRESSES,
+                "Ports that the Compose service mainstay publishes, only on 127.0.0.1",
+                host == target ? "" + host : host + " for " + target);
+    }
+
+    private void advertise(PlanDraft draft) {
+        if (draft.replaced.contains(Middleware.KAFKA)) {
+            environment.put("MAINSTAY_KAFKA_ADVERTISED_HOST", SERVICE);
+            draft.report.add(
+                    Section.MANUAL,
+                    "Add kafka.listeners to the override if Kafka clients run outside of the Compose networks");
+        }
+        ports.forEach(
+                (host, target) -> {
+                    if (target == draft.port("rocketmq-broker.port")) {
+                        environment.put("MAINSTAY_ROCKETMQ_ADVERTISED_HOST", "127.0.0.1:" + host);
+                        environment.put("MAINSTAY_ROCKETMQ_DIRECT_IN_SUBNET", "true");
+                    }
+                });
+    }
+
+    /// Returns the files that precede this one on Compose's command line.
+    public List<Path> baseFiles() {
+        return compose.files();
+    }
+
+    /// @param planFile an absolute path, because Compose resolves others against its first file
+    public String render(MigrationPlan plan, Path planFile) {
+        StringBuilder yaml =
+                new StringBuilder(
+                        """
+        # Written by 'mainstay migrate'. Needs Docker Compose 2.24.4 or later.
+        volumes:
+          mainstay-data:
+        services:
+          mainstay:
+            image: ${MAINSTAY_IMAGE:-mainstay:%s}
+            entrypoint: [mainstay]
+            command: [start, --ready-file, /tmp/ready.json]
+            healthcheck:
+              test: [CMD-SHELL, test -f /tmp/ready.json]
+              interval: 2s
+              start_period: 5m
+            restart: unless-stopped
+            stop_grace_period: 2m
+            read_only: true
+            tmpfs: ["/tmp:exec"]
+            cap_drop: [ALL]
+            mem_limit: 1g
+            volumes:
+              - mainstay-data:/data
+              - %s
+            environment:
+              MAINSTAY_NEW_PASSWORD: ${MAINSTAY_NEW_PASSWORD:?the password of the user %s}
+              MAINSTAY_MIGRATION_PLAN: /etc/mainstay-plan.json
+              # Applications without credentials may connect from this container's networks.
+              MAINSTAY_MIGRATION_OPEN_NETWORKS: attached
+        """
+                                .formatted(
+                                        VersionCommand.version(),
+                                        flow(
+                                                planFile.toString().replace("$", "$$")
+                                                        + ":/etc/mainstay-plan.json:ro,z"),
+                                        plan.adminName()));
+        environment.forEach(
+                (name, value) -> yaml.append("      " + name + ": " + flow(value) + "\n"));
+        yaml.append("    ports:\n");
+        ports.forEach(
+                (host, target) -> yaml.append("      - 127.0.0.1:" + host + ":" + target + "\n"));
+        yaml.append("    networks:\n");
+        aliasesByNetwork.forEach(
+                (network, aliases) ->
+                        yaml.append(
+                                "      "
+                                        + flow(network)
+                                        + ":\n        aliases: "
+                                        + flow(aliases)
+                                        + "\n"));
+
+        for (ComposeService service : compose.services()) {
+            String changes =
+                    replaced.contains(service)
+                            ? "    profiles: !override [replaced-by-mainstay]\n"
+                            : rewire(service);
+            if (!changes.isEmpty()) {
+                yaml.append("  " + flow(service.name()) + ":\n" + changes);
+            }
+        }
+        return yaml.toString();
+    }
+
+    /// Returns the attributes that replace a service's references to replaced services.
+    private String rewire(ComposeService service) {
+        StringBuilder yaml = new StringBuilder();
+        Map<String, Object> dependencies = service.mapping("depends_on");
+        for (String attribute : List.of("links", "external_links")) {
+            Set<String> links = service.mapping(attribute).keySet();
+            if (links.removeIf(this::isReplaced)) {
+                yaml.append("    " + attribute + ": !override " + flow(links) + "\n");
+            }
+        }
+        if (dependencies.keySet().removeIf(this::isReplaced)
+                || !yaml.isEmpty()
+                || applications.contains(service)) {
+            yaml.append(
+                    "    depends_on: !override\n      mainstay: {condition: service_healthy}\n");
+            for (Map.Entry<String, Object> each : dependencies.entrySet()) {
+                String options =
+                        each.getValue() instanceof Map<?, ?>
+                                ? flow(each.getValue()).replaceAll("\"(true|false)\"", " $1")
+                                : "{condition: service_started}";
+                yaml.append("      " + flow(each.getKey()) + ": " + options + "\n");
+            }
+        }
+        return yaml.toString();
+    }
+
+    private boolean isReplaced(String reference) {
+        return hostNames.contains(reference.replaceFirst(":.*", ""));
+    }
+
+    /// JSON is YAML in flow style.
+    private static String flow(Object value) {
+        return ComposeVariables.withPlaceholders(CliJson.write(value));
+    }
+}

@@ -1,0 +1,143 @@
+package io.mainstay.server.migrate.planner;
+
+import io.mainstay.common.NamespaceName;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.server.migrate.project.MigrationReport.Section;
+import io.mainstay.server.migrate.project.ProjectFiles;
+import io.mainstay.server.migrate.project.SpringApplication;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Plans the documents of a Spring Cloud Config Server: its files, or a mirror of its Git repository.
+final class ConfigServerPlanner {
+    private static final String PREFIX = "spring.cloud.config.server.";
+
+    private ConfigServerPlanner() {}
+
+    /// Returns the keys of the server that were handled.
+    ///
+    /// @param hasLocalCopy whether `--documents` supplies the documents
+    static List<String> plan(PlanDraft draft, SpringApplication server, boolean hasLocalCopy) {
+        String source = draft.files.name(server.module());
+        if (server.has("encrypt")) {
+            draft.report.add(
+                    Section.MANUAL,
+                    "Put the encrypt.key of " + source + " into spring-config.decrypt-key-file");
+        }
+        if (server.profiles().contains("native")) {
+            addSearchLocations(draft, server, hasLocalCopy);
+            return List.of(PREFIX + "native.search-locations");
+        }
+        if (hasLocalCopy) {
+            return List.of();
+        }
+        if (!server.value(PREFIX + "git.uri").matches("https?://[^{@]+")) {
+            draft.report.add(
+                    Section.QUESTIONS,
+                    "Where are the documents of %s? It has no plain HTTP or HTTPS URL of a Git repository. Pass a copy with --documents DIRECTORY"
+                            .formatted(source));
+            return List.of();
+        }
+        List<String> handled = new ArrayList<>();
+        for (String name :
+                List.of("uri", "username", "password", "default-label", "search-paths")) {
+            String key = PREFIX + "git." + name;
+            String value = server.value(key);
+            if (!value.isEmpty() && !(name.equals("search-paths") && value.contains("{"))) {
+                draft.set("documents.git." + name, value, source, key);
+                handled.add(key);
+            }
+        }
+        draft.report.add(
+                Section.MOVES,
+                "Documents of %s: a node that starts with the plan mirrors them"
+                        .formatted(server.value(PREFIX + "git.uri")));
+        return handled;
+    }
+
+    private static void addSearchLocations(
+            PlanDraft draft, SpringApplication server, boolean hasLocalCopy) {
+        for (String location :
+                server.valueOr("classpath:/config", PREFIX + "native.search-locations")
+                        .split(",")) {
+            Path directory =
+                    server.module()
+                            .resolve(
+                                    location.strip()
+                                            .replaceFirst("^optional:", "")
+                                            .replaceFirst("^classpath:/*", "src/main/resources/")
+                                            .replaceFirst("^file:", ""))
+                            .normalize();
+            List<Path> found =
+                    directory.startsWith(draft.files.root())
+                            ? draft.files.below(directory)
+                            : List.of();
+            for (Path file : found) {
+                if (!ProjectFiles.lowerName(file).startsWith(".")) {
+                    draft.addDocument(
+                            key(
+                                    DocumentKey.DEFAULT_GROUP,
+                                    directory.relativize(file).toString().replace('/', ':')),
+                            file);
+                }
+            }
+            if (found.isEmpty() && !hasLocalCopy) {
+                draft.report.add(
+                        Section.QUESTIONS,
+                        "Where are the documents of these search locations? Pass them with --documents DIRECTORY",
+                        location);
+            }
+        }
+    }
+
+    static boolean isClient(SpringApplication application) {
+        return !application.value("spring.cloud.config.enabled").equalsIgnoreCase("false")
+                && (application.has("spring.cloud.config.uri")
+                        || application.has("spring.cloud.config.discovery")
+                        || application.imports().stream()
+                                .anyMatch(each -> each.startsWith("configserver:")));
+    }
+
+    /// Adds the planned documents to the configuration of a client.
+    static void loadInto(PlanDraft draft, SpringApplication client) {
+        String label = client.value("spring.cloud.config.label");
+        String group =
+                label.matches("|main|master") ? DocumentKey.DEFAULT_GROUP : label.replace('/', ':');
+        String names = "application," + client.valueOr(client.name(), "spring.cloud.config.name");
+        String profiles =
+                ","
+                        + client.valueOr(
+                                String.join(",", client.profiles()), "spring.cloud.config.profile");
+        boolean isFound = false;
+        for (String profile : profiles.split("\\s*,\\s*", -1)) {
+            for (String name : names.split("\\s*,\\s*", -1)) {
+                for (String extension : List.of(".yaml", ".yml", ".properties")) {
+                    isFound |=
+                            draft.loadInto(
+                                    client,
+                                    key(
+                                            group,
+                                            name
+                                                    + (profile.isEmpty() ? "" : "-" + profile)
+                                                    + extension),
+                                    extension.equals(".properties"));
+                }
+            }
+        }
+        if (!isFound) {
+            client.addUnreadSource("Config Server's documents");
+        }
+        if (!isFound && !group.equals(DocumentKey.DEFAULT_GROUP)) {
+            draft.report.add(
+                    Section.MANUAL,
+                    "Add these labels to documents.git.labels, or pass --documents LABEL=DIRECTORY",
+                    label);
+        }
+    }
+
+    private static DocumentKey key(String group, String name) {
+        return new DocumentKey(NamespaceName.DEFAULT, group, name);
+    }
+}

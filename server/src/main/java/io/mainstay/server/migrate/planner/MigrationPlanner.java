@@ -1,0 +1,227 @@
+package io.mainstay.server.migrate.planner;
+
+import io.mainstay.cli.TextTable;
+import io.mainstay.server.config.ConfigException;
+import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.migrate.plan.MigrationPlan;
+import io.mainstay.server.migrate.project.BuildModules;
+import io.mainstay.server.migrate.project.ComposeProject;
+import io.mainstay.server.migrate.project.ComposeService;
+import io.mainstay.server.migrate.project.MigrationReport;
+import io.mainstay.server.migrate.project.MigrationReport.Section;
+import io.mainstay.server.migrate.project.ProjectFiles;
+import io.mainstay.server.migrate.project.SpringApplication;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Derives the plan of a project. Documents are planned before clients and routes, because an
+/// application's addresses, passwords and routes are often in those documents.
+public final class MigrationPlanner {
+    /// @param routeFiles the route file of each gateway, by name
+    /// @param override `null` if no Compose service is replaced
+    public record Migration(
+            MigrationPlan plan,
+            MigrationReport report,
+            Map<String, String> routeFiles,
+            @Nullable ComposeOverride override) {}
+
+    private final MigrationOptions options;
+    private final MigrationReport report = new MigrationReport();
+    private final ProjectFiles files;
+    private final PlanDraft draft;
+    private final BuildModules builds;
+    private final ComposeServiceMatcher matcher;
+    private final ComposeProject compose;
+    private final List<SpringApplication> applications = new ArrayList<>();
+    private final List<SpringApplication> serverModules = new ArrayList<>();
+
+    private MigrationPlanner(MigrationOptions options) {
+        this.options = options;
+        files = new ProjectFiles(options.directory(), options.excluded(), report);
+        draft = new PlanDraft(files, report);
+        builds = new BuildModules(files, options.profiles());
+        Map<Path, List<Path>> modules = SpringApplication.find(files);
+        matcher = new ComposeServiceMatcher(files, builds, modules.keySet());
+        compose = matcher.select(options, report);
+        modules.forEach(this::readApplication);
+    }
+
+    /// @throws CliException if a file is invalid or too large
+    public static Migration plan(MigrationOptions options) {
+        return new MigrationPlanner(options).plan();
+    }
+
+    private void readApplication(Path module, List<Path> ownFiles) {
+        List<Middleware> servers = Middleware.ofDependencies(builds.dependencies(module));
+        Map<String, String> variables = matcher.variables(compose, module);
+        variables.putAll(options.variables());
+        // The profile of Config Server selects its backend.
+        if (!options.profiles().isEmpty()
+                && (!servers.contains(Middleware.CONFIG_SERVER)
+                        || options.profiles().contains("native"))) {
+            variables.put("spring.profiles.active", String.join(",", options.profiles()));
+        }
+        (servers.isEmpty() ? applications : serverModules)
+                .add(new SpringApplication(module, ownFiles, variables, files, builds, report));
+    }
+
+    private Migration plan() {
+        planDocuments();
+        planServers();
+        RoutePlanner.plan(draft, builds, applications);
+        ComposeOverride override = planCompose();
+        for (SpringApplication application : applications) {
+            report.add(
+                    Section.STAYS,
+                    "Applications, read with the profile "
+                            + String.join(",", application.profiles()),
+                    application.name());
+            application
+                    .unreadSources()
+                    .forEach(
+                            source ->
+                                    report.add(
+                                            Section.MANUAL,
+                                            "Pass --documents if these exist; the plan lacks their addresses, logins and routes",
+                                            source));
+        }
+        MigrationPlan plan = draft.build(options.allowWeakPasswords());
+        check(plan);
+        return new Migration(plan, report, draft.routeFiles, override);
+    }
+
+    private void planDocuments() {
+        DocumentFilePlanner documentFiles = new DocumentFilePlanner(draft, applications);
+        options.documentSources().forEach(documentFiles::addSource);
+        NacosDumpPlanner.plan(draft);
+        documentFiles.discover();
+        documentFiles.loadIntoApplications();
+        // A Eureka server may get its port and its login from Config Server.
+        serverModules.sort(Comparator.comparing(ConfigServerPlanner::isClient));
+        for (SpringApplication server : serverModules) {
+            if (ConfigServerPlanner.isClient(server)) {
+                ConfigServerPlanner.loadInto(draft, server);
+            }
+            ServerModulePlanner.plan(
+                    draft,
+                    server,
+                    builds.dependencies(server.module()),
+                    !options.documentSources().isEmpty());
+        }
+        applications.stream()
+                .filter(ConfigServerPlanner::isClient)
+                .forEach(client -> ConfigServerPlanner.loadInto(draft, client));
+    }
+
+    private void planServers() {
+        for (Middleware server : Middleware.values()) {
+            ServerSettingsCollector.plan(
+                    draft,
+                    server,
+                    services(service -> matcher.stockServers(service).contains(server)));
+        }
+        compose.services().forEach(service -> draft.replaced.addAll(matcher.servers(service)));
+        List<MiddlewareClient> clients = new ArrayList<>();
+        applications.forEach(application -> clients.addAll(ClientFinder.find(application, draft)));
+        for (MiddlewareClient client : clients) {
+            draft.replaced.add(client.server());
+            draft.logins.addClient(client);
+            if (!client.server().hasVhosts()) {
+                draft.addNamespace(client.scope());
+            }
+        }
+        for (Middleware server : draft.replaced) {
+            AddressPlanner.plan(
+                    draft,
+                    server,
+                    clients.stream().filter(client -> client.server() == server).toList(),
+                    compose,
+                    services(service -> matcher.servers(service).contains(server)));
+            if (server != Middleware.EUREKA && server != Middleware.CONFIG_SERVER) {
+                report.add(
+                        Section.NOT_MOVED,
+                        "Data in running servers; the guide for each shows how to copy it",
+                        server.title);
+            }
+        }
+    }
+
+    private @Nullable ComposeOverride planCompose() {
+        List<ComposeService> replaced = services(service -> !matcher.servers(service).isEmpty());
+        String names =
+                compose.files().stream().map(files::name).collect(Collectors.joining(" and "));
+        for (ComposeService service : compose.services()) {
+            if (replaced.contains(service)) {
+                report.add(Section.MOVES, "Services of " + names, service.name());
+            } else {
+                report.add(
+                        Section.STAYS,
+                        "Services that are applications, databases or other servers",
+                        service.name());
+                reportUnreadVariables(service);
+            }
+        }
+        return replaced.isEmpty()
+                ? null
+                : new ComposeOverride(
+                        draft,
+                        compose,
+                        replaced,
+                        Set.copyOf(services(service -> matcher.module(service) != null)));
+    }
+
+    private void reportUnreadVariables(ComposeService service) {
+        for (String name : service.environment().keySet()) {
+            if (name.matches("(?i)(spring|eureka|nacos|redis|rabbit|rocketmq|kafka).*")
+                    && matcher.module(service) == null) {
+                report.add(
+                        Section.MANUAL,
+                        "Check the addresses and logins of service %s, which matches no module"
+                                .formatted(service.name()),
+                        name);
+            }
+        }
+    }
+
+    private List<ComposeService> services(Predicate<ComposeService> filter) {
+        return compose.services().stream().filter(filter).toList();
+    }
+
+    private void check(MigrationPlan plan) {
+        for (String user : plan.usersWithWeakPasswords()) {
+            if (plan.allowWeakPasswords()) {
+                report.add(
+                        Section.MANUAL,
+                        "Change these users' weak passwords; 'mainstay doctor' names them until then",
+                        user);
+            } else {
+                report.add(
+                        Section.QUESTIONS,
+                        "Keep the weak passwords of these users? Change them in the project, or pass --allow-weak-passwords",
+                        user);
+            }
+        }
+        if (draft.replaced.isEmpty() && plan.documents().isEmpty() && plan.routes().isEmpty()) {
+            report.add(
+                    Section.QUESTIONS,
+                    "Is this the project's directory? It uses no server that Mainstay replaces");
+        }
+        try {
+            ConfigLoader.resolve(null, plan.settings(), Map.of());
+        } catch (ConfigException invalid) {
+            report.add(
+                    Section.QUESTIONS,
+                    "A node would reject the settings: "
+                            + TextTable.printableMessage(invalid.getMessage()));
+        }
+    }
+}

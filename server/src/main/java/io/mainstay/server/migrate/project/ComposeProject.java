@@ -1,0 +1,143 @@
+package io.mainstay.server.migrate.project;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.configuration.properties.PropertyFileException;
+import io.mainstay.configuration.properties.YamlFlattener;
+import io.mainstay.server.migrate.project.MigrationReport.Section;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The services of Compose files that run together.
+public record ComposeProject(List<Path> files, List<ComposeService> services) {
+    public static final ComposeProject NONE = new ComposeProject(List.of(), List.of());
+
+    /// @param overrides variables that replace those of `.env`
+    public static ComposeProject read(
+            ProjectFiles project,
+            List<Path> files,
+            Map<String, String> overrides,
+            MigrationReport report) {
+        Path directory = ProjectFiles.directoryOf(files.getFirst());
+        Map<String, String> variables = new HashMap<>(Map.of("PWD", directory.toString()));
+        if (project.contains(directory.resolve(".env"))) {
+            variables.putAll(
+                    ComposeVariables.readEnvFile(project, directory.resolve(".env"), overrides));
+        }
+        variables.putAll(overrides);
+        Map<String, ComposeService> services = new TreeMap<>();
+        for (Path file : files) {
+            Object root = load(project, file, variables);
+            if (CliJson.member(root, "include") != null) {
+                report.add(
+                        Section.NOT_MOVED,
+                        project.name(file)
+                                + ": 'include' is not read; pass those files with --compose");
+            } else if (!(CliJson.member(root, "services") instanceof Map<?, ?>)) {
+                throw project.invalid(file, 0, "the Compose file has no mapping 'services'");
+            }
+            if (CliJson.member(root, "services") instanceof Map<?, ?> declared) {
+                declared.forEach(
+                        (name, service) -> {
+                            if (!(service instanceof Map<?, ?> layer) || !hasValidKeys(layer)) {
+                                throw project.invalid(
+                                        file,
+                                        0,
+                                        "service '"
+                                                + name
+                                                + "' must be a mapping with keys in lower case");
+                            }
+                            services.computeIfAbsent(
+                                            name.toString(),
+                                            key -> new ComposeService(key, directory))
+                                    .merge(layer);
+                        });
+            }
+        }
+        services.values().forEach(service -> readEnvironment(project, service, variables, report));
+        return new ComposeProject(files, List.copyOf(services.values()));
+    }
+
+    private static boolean hasValidKeys(Map<?, ?> service) {
+        return service.keySet().stream().allMatch(key -> key.toString().matches("[a-z_]+|x-.*"));
+    }
+
+    private static Object load(ProjectFiles project, Path file, Map<String, String> variables) {
+        try {
+            return YamlFlattener.readTree(
+                    project.text(file),
+                    ProjectFiles.LIMITS,
+                    text -> ComposeVariables.interpolate(text, variables));
+        } catch (PropertyFileException e) {
+            throw project.invalid(file, e);
+        }
+    }
+
+    private static void readEnvironment(
+            ProjectFiles project,
+            ComposeService service,
+            Map<String, String> variables,
+            MigrationReport report) {
+        if (!service.text("extends").isEmpty()) {
+            report.add(
+                    Section.NOT_MOVED,
+                    "Settings that Compose services inherit with 'extends'",
+                    service.name());
+        }
+        for (String name : service.list("env_file", "path")) {
+            Path file = service.resolve(name);
+            if (project.contains(file)) {
+                service.environment()
+                        .putAll(ComposeVariables.readEnvFile(project, file, variables));
+            } else {
+                report.add(
+                        Section.NOT_MOVED, "Files that are not in the project", project.name(file));
+            }
+        }
+        service.mapping("environment")
+                .forEach(
+                        (key, value) -> {
+                            String[] pair = key.split("=", 2);
+                            if (pair.length == 2) {
+                                service.environment().put(pair[0].strip(), pair[1]);
+                            } else if (!value.equals("")) {
+                                service.environment().put(key, value.toString());
+                            } else if (variables.containsKey(key)) {
+                                service.environment().put(key, variables.get(key));
+                            }
+                        });
+    }
+
+    /// Returns the names under which other containers reach a service.
+    public Set<String> hostNames(ComposeService service) {
+        Set<String> names =
+                new TreeSet<>(
+                        List.of(
+                                service.name(),
+                                service.text("container_name"),
+                                service.text("hostname")));
+        service.mapping("networks")
+                .values()
+                .forEach(
+                        network ->
+                                CliJson.list(network, "aliases")
+                                        .forEach(alias -> names.add(alias.toString())));
+        for (ComposeService other : services) {
+            for (String attribute : List.of("links", "external_links")) {
+                for (String link : other.mapping(attribute).keySet()) {
+                    List<String> parts = List.of(link.split(":", 2));
+                    if (names.contains(parts.getFirst())) {
+                        names.add(parts.getLast());
+                    }
+                }
+            }
+        }
+        names.removeIf(name -> name.isEmpty() || !ComposeVariables.isResolved(name));
+        return names;
+    }
+}
