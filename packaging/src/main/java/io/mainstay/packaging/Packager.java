@@ -198,7 +198,12 @@ public final class Packager {
                         .addTree("mainstay", checkout.resolve("packaging/helm/mainstay")),
                 chart);
         reportArtifact(chart);
-        for (String name : List.of("kubernetes/mainstay.yaml", "Dockerfile", "compose.yaml")) {
+        for (String name :
+                List.of(
+                        "kubernetes/mainstay.yaml",
+                        "Dockerfile",
+                        "compose.yaml",
+                        "compose-dev.yaml")) {
             Path source = checkout.resolve("packaging").resolve(name);
             Path file = to.resolve(source.getFileName());
             Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);

@@ -276,6 +276,7 @@ class ChartTest {
         assertThat(RenderedChart.CHART.resolve("values.yaml"))
                 .content()
                 .contains("mainstay:" + version);
+        assertThat(Path.of("compose-dev.yaml")).content().contains("mainstay:" + version);
         assertThat(Path.of("compose.yaml")).content().contains("mainstay:" + version);
     }
 }
