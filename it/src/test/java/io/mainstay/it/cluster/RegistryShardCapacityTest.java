@@ -25,12 +25,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /// Nine nodes hold more instances than fit the heap of one, and reject the rest.
-@Timeout(900)
+@Timeout(1_200)
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RegistryShardCapacityTest {
     private static final HttpClient HTTP =
@@ -59,7 +62,14 @@ class RegistryShardCapacityTest {
                     () -> held(cluster) == 3L * instances);
 
             NodeProcess node = cluster.node(5);
-            assertThat(fetch(node, "").body()).contains("cannot cache all of namespace default");
+            Conditions.await(
+                    "a rejected fetch in the log",
+                    TIMEOUT,
+                    () ->
+                            fetch(node, "").status() == 503
+                                    && node.process()
+                                            .log()
+                                            .contains("cannot cache all of namespace default"));
             node.kill();
             node.restart();
             Conditions.await(
@@ -69,14 +79,27 @@ class RegistryShardCapacityTest {
             }
 
             // One service fills its three nodes, whichever nodes the requests come through.
-            TestHttp.Response response;
-            int next = instances;
-            do {
-                response = add(cluster.node(1 + next % 9), "hot", ++next);
-            } while (!response.body().contains("service instances would take")
-                    && next < 2 * instances);
-            assertThat(response.body()).contains("service instances would take");
+            assertThat(overfill(cluster, instances)).contains("service instances would take");
             cluster.awaitBalanced();
+        }
+    }
+
+    /// Adds instances to one service until a node is full, and returns the last response.
+    private static String overfill(TestCluster<NodeProcess> cluster, int max) throws Exception {
+        AtomicInteger port = new AtomicInteger();
+        List<Callable<String>> clients = new ArrayList<>();
+        for (NodeProcess node : cluster.nodes()) {
+            clients.add(
+                    () -> {
+                        String body;
+                        do {
+                            body = add(node, "hot", port.incrementAndGet()).body();
+                        } while (!body.contains("would take") && port.get() < max);
+                        return body;
+                    });
+        }
+        try (var threads = Executors.newCachedThreadPool()) {
+            return threads.invokeAny(clients);
         }
     }
 

@@ -11,6 +11,8 @@ import io.mainstay.registry.shard.CachedSlot.Waiter;
 import io.mainstay.registry.shard.CachedSlot.Watch;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -23,16 +25,21 @@ import java.util.function.LongSupplier;
 
 /// Lets readers wait until this node's views have a [ReadScope]. Thread-safe.
 public final class ScopeLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(ScopeLoader.class);
+    private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
     private final SlotCache cache;
     private final Clock clock;
     private final LongSupplier tickets;
     private final IntConsumer wakeGroup;
+    private volatile long nextLogAt;
 
     ScopeLoader(SlotCache cache, Clock clock, LongSupplier tickets, IntConsumer wakeGroup) {
         this.cache = cache;
         this.clock = clock;
         this.tickets = tickets;
         this.wakeGroup = wakeGroup;
+        this.nextLogAt = clock.nanoTime();
     }
 
     /// See [ServiceRegistry#isKnown]. Takes no lock for a scope that is in use.
@@ -120,9 +127,18 @@ public final class ScopeLoader {
                         }
                     });
         } else if (!touch(scope) && watch(scope) instanceof String excess) {
+            logRejection(excess);
             done.accept(new Result.Rejected<>(Result.Kind.UNAVAILABLE, excess));
         } else {
             await(slots, scope, isLinearizable, done);
+        }
+    }
+
+    /// Some clients, such as Spring's for Eureka, get only a status code.
+    private void logRejection(String reason) {
+        if (clock.nanoTime() - nextLogAt >= 0) {
+            nextLogAt = clock.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn("Rejected a read of the registry: {}", reason);
         }
     }
 
