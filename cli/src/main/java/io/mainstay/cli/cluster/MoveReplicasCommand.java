@@ -38,9 +38,6 @@ final class MoveReplicasCommand extends AdminCommand {
 
     private static final long POLL_INTERVAL_MS = 1_000;
 
-    /// A node does not respond while it restarts.
-    private static final int MAX_FAILED_POLLS = 120;
-
     private static final int MAX_POLLS_WITHOUT_MOVE = 5;
 
     @Parameters(paramLabel = "NODE", arity = "0..1", description = "Name or id of the source node.")
@@ -188,18 +185,10 @@ final class MoveReplicasCommand extends AdminCommand {
     /// the cluster is balanced if there is no source.
     private void awaitMove(AdminClient client, @Nullable Object move) {
         String previousState = "";
-        int failedPolls = 0;
+        ClusterStatusPoller poller = new ClusterStatusPoller(client);
         int pollsWithoutMove = 0;
         while (true) {
-            Object cluster = null;
-            try {
-                cluster = client.get("/cluster");
-                failedPolls = 0;
-            } catch (CliException failure) {
-                if (failure.exitCode() == ExitCode.AUTH || ++failedPolls > MAX_FAILED_POLLS) {
-                    throw failure;
-                }
-            }
+            Object cluster = poller.poll();
             Object from = CliJson.member(move, "from");
             boolean sourceReleased = Boolean.FALSE.equals(hasReplicas(cluster, from));
             boolean targetReady =

@@ -27,8 +27,13 @@ record NodeDeparture(String operation, String node, @Nullable PrintWriter progre
     void await(AdminClient client, @Nullable Object nodeId) {
         String previousState = "";
         int pollsNotLeaving = 0;
+        ClusterStatusPoller poller = new ClusterStatusPoller(client);
         while (true) {
-            Object cluster = client.get("/cluster");
+            Object cluster = poller.poll();
+            if (cluster == null) {
+                sleep();
+                continue;
+            }
             Optional<?> member =
                     CliJson.list(cluster, "nodes").stream()
                             .filter(each -> Objects.equals(CliJson.member(each, "node"), nodeId))
@@ -62,14 +67,18 @@ record NodeDeparture(String operation, String node, @Nullable PrintWriter progre
                 progress.flush();
             }
             previousState = state;
-            try {
-                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CliException(
-                        ExitCode.INTERRUPTED,
-                        "interrupted; the " + operation + " continues in the background");
-            }
+            sleep();
+        }
+    }
+
+    private void sleep() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliException(
+                    ExitCode.INTERRUPTED,
+                    "interrupted; the " + operation + " continues in the background");
         }
     }
 }
