@@ -143,6 +143,19 @@ public final class ClusterUsage {
         return max;
     }
 
+    /// Returns the highest number of other groups with slots on one of a group's nodes.
+    public long groupsBeside(int group) {
+        return groupsByNode.values().stream()
+                .filter(hosted -> hosted.contains(group))
+                .mapToLong(
+                        hosted ->
+                                hosted.stream()
+                                        .filter(other -> other != group && sizes.containsKey(other))
+                                        .count())
+                .max()
+                .orElse(0);
+    }
+
     private long countedBytes(int other, int group, long maxEvictable) {
         Size arriving = transfers.getOrDefault(new Transfer(other, group), Size.ZERO);
         long evictable = evictableBytesOf(other) - arriving.evictableBytes;

@@ -31,7 +31,9 @@ final class HostedGroups {
     HostedGroups(KeyspaceHost host, PlacementParts placement) {
         this.host = host;
         this.placement = placement;
-        this.home = new KeyspaceNode(host, host.keyGroups().home(), new NodeQueries(host));
+        this.home =
+                new KeyspaceNode(
+                        host, host.keyGroups().home(), new NodeQueries(host), this::shareMemory);
         byId.put(home.groupId, home);
     }
 
@@ -57,7 +59,7 @@ final class HostedGroups {
         KeyspaceNode node =
                 replica.id() == home.groupId
                         ? home
-                        : new KeyspaceNode(host, replica.id(), home.queries);
+                        : new KeyspaceNode(host, replica.id(), home.queries, this::shareMemory);
         replica.machine().reportScriptCallsWhile(() -> isMonitored.getAsBoolean());
         node.attach(replica, counters);
         byId.put(replica.id(), node);
@@ -85,6 +87,10 @@ final class HostedGroups {
                                         .contains(node.run.node()));
             }
         }
+        shareMemory();
+    }
+
+    private void shareMemory() {
         if (!placement.directory().rows().isEmpty()) {
             ClusterUsage usage = placement.usage().recent();
             for (KeyspaceNode node : byId.values()) {

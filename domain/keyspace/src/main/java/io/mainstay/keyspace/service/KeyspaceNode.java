@@ -63,8 +63,10 @@ final class KeyspaceNode {
     private volatile @Nullable Replica<KeyspaceMachine, CommandOutcome> hosted;
     private volatile boolean acceptsSessions;
 
-    /// The part of the memory limit that other groups leave.
-    private volatile long shareBytes = Long.MAX_VALUE;
+    private volatile MemoryShare share = MemoryShare.ALL;
+
+    /// Calls [#shareMemory] for all groups of this node.
+    private final Runnable refreshShares;
 
     private volatile boolean hasEvictableKeys;
     private volatile @Nullable KeyspaceReplica replica;
@@ -77,7 +79,8 @@ final class KeyspaceNode {
 
     private final AtomicBoolean isCatchingUp = new AtomicBoolean();
 
-    KeyspaceNode(KeyspaceHost host, int groupId, NodeQueries queries) {
+    KeyspaceNode(KeyspaceHost host, int groupId, NodeQueries queries, Runnable refreshShares) {
+        this.refreshShares = refreshShares;
         this.groupId = groupId;
         this.host = host;
         clock = host.platform().clock();
@@ -117,19 +120,26 @@ final class KeyspaceNode {
 
     /// Returns the memory that other stores and other groups leave for this one; see [KeyspaceHost#sharedLimitBytes].
     long limitBytes() {
-        return Math.min(host.sharedLimitBytes(), shareBytes);
+        return Math.min(host.sharedLimitBytes(), share.limitBytes());
+    }
+
+    private long limitFor(KeyspaceCommand.Execute command) {
+        long usedBytes = view().keyspace().usedBytes();
+        if (usedBytes > share.staleAboveBytes()) {
+            refreshShares.run();
+        }
+        return Math.min(host.sharedLimitBytes(), share.limitFor(command, usedBytes));
     }
 
     void shareMemory(ClusterUsage usage) {
         long limit = Math.min(host.sharedLimitBytes(), view().memory().maxBytes());
-        long others = usage.bytesBeside(groupId, limit);
-        shareBytes = others == 0 ? Long.MAX_VALUE : Math.max(0, limit - others);
+        share = MemoryShare.of(usage, groupId, view().keyspace().usedBytes(), limit);
         hasEvictableKeys = usage.evictableBytesOf(groupId) > 0;
     }
 
     /// Whether it should evict keys for other groups, although no client writes to it.
     boolean exceedsShare() {
-        return hasEvictableKeys && view().keyspace().usedBytes() > shareBytes;
+        return hasEvictableKeys && view().keyspace().usedBytes() > share.limitBytes();
     }
 
     boolean acceptsSessions() {
@@ -168,7 +178,7 @@ final class KeyspaceNode {
         this.hosted = hosted;
         KeyspaceReplica attached =
                 new KeyspaceReplica(
-                        hosted.group(), hosted.machine(), clock, this::limitBytes, counters);
+                        hosted.group(), hosted.machine(), clock, this::limitFor, counters);
         DigestVerifier digests = new DigestVerifier(attached, host);
         hosted.machine()
                 .observe(

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /// Writes and reads through this node's replica of the keyspace. Thread-safe.
 final class KeyspaceReplica {
@@ -44,7 +44,7 @@ final class KeyspaceReplica {
     volatile long loadedMs;
 
     private final Clock clock;
-    private final LongSupplier sharedLimitBytes;
+    private final ToLongFunction<Execute> sharedLimitBytes;
     private final CommandBatcher<CommandOutcome> batcher;
 
     /// Confined to the apply thread.
@@ -55,7 +55,7 @@ final class KeyspaceReplica {
             RaftGroup group,
             KeyspaceMachine machine,
             Clock clock,
-            LongSupplier sharedLimitBytes,
+            ToLongFunction<Execute> sharedLimitBytes,
             KeyspaceCounters counters) {
         this.counters = counters;
         this.sharedLimitBytes = sharedLimitBytes;
@@ -119,8 +119,11 @@ final class KeyspaceReplica {
                     routed.slot(),
                     (KeyspaceCommand.OnNamespace) withinSharedLimit(routed.command()));
         }
-        long limitBytes = sharedLimitBytes.getAsLong();
-        return command instanceof Execute execute && limitBytes < view().memory().maxBytes()
+        if (!(command instanceof Execute execute)) {
+            return command;
+        }
+        long limitBytes = sharedLimitBytes.applyAsLong(execute);
+        return limitBytes < view().memory().maxBytes()
                 ? new KeyspaceCommand.ExecuteWithin(limitBytes, execute)
                 : command;
     }
