@@ -228,7 +228,7 @@ class RedisShardClientsTest {
                 RedisShards.DEADLINE,
                 () -> {
                     long sum = 0;
-                    for (int id = 1; id <= 3; id++) {
+                    for (int id : List.of(1, 3, 4)) {
                         try (var master = new RawRedisSocket(cluster.node(id).redisPort())) {
                             String size = master.call("DBSIZE");
                             if (!size.matches(":[1-9]\\d*")) {
@@ -239,10 +239,10 @@ class RedisShardClientsTest {
                     }
                     return sum == KEYS;
                 });
-        RawRedisSocket replica = closeLater(new RawRedisSocket(port()));
+        RawRedisSocket replica = closeLater(new RawRedisSocket(cluster.node(2).redisPort()));
         assertThat(replica.call("SCAN 0")).startsWith("-CLUSTERDOWN");
         assertThat(replica.call("READONLY", "DBSIZE")).startsWith("+OK | -CLUSTERDOWN");
-        Jedis reader = closeLater(new Jedis("127.0.0.1", port(), 60_000));
+        Jedis reader = closeLater(new Jedis("127.0.0.1", cluster.node(2).redisPort(), 60_000));
         reader.readonly();
         Set<String> scanned = new HashSet<>();
         String cursor = "0";

@@ -47,7 +47,8 @@ final class MemberListeners implements ClusterListeners {
                         new Listener(
                                 member.node(),
                                 parse(AdvertisedAddress.of(url, member.address())),
-                                member.node() == self || cluster.isServing(member.node())));
+                                member.node() == self || cluster.isServing(member.node()),
+                                member.isDrained()));
             }
         }
         return listeners;

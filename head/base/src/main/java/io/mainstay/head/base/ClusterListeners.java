@@ -10,7 +10,7 @@ public interface ClusterListeners {
     /// @param node the raft id
     /// @param address unresolved
     /// @param isReachable whether this node has a link to it, and its ports are open
-    record Listener(int node, InetSocketAddress address, boolean isReachable) {}
+    record Listener(int node, InetSocketAddress address, boolean isReachable, boolean isDrained) {}
 
     /// Returns the raft id of this node.
     int self();

@@ -23,11 +23,13 @@ final class MasterSelector {
     /// @param nodes those with a Redis port; not empty
     static List<Listener> select(List<Listener> nodes, List<Shard> shards) {
         int replicas = (nodes.size() + 1) / 3;
-        Comparator<Listener> reachableFirst = Comparator.comparing(node -> !node.isReachable());
+        Comparator<Listener> availableFirst =
+                Comparator.comparing((Listener node) -> !node.isReachable())
+                        .thenComparing(Listener::isDrained);
         List<Listener> masters =
                 nodes.stream()
                         .sorted(
-                                reachableFirst
+                                availableFirst
                                         .thenComparingInt(node -> distance(node, shards))
                                         .thenComparingInt(Listener::node))
                         .limit(Math.min(nodes.size() - replicas, shards.size()))
@@ -37,7 +39,7 @@ final class MasterSelector {
             assigned.add(
                     Collections.min(
                             masters,
-                            reachableFirst.thenComparingInt(node -> distance(node, shard))));
+                            availableFirst.thenComparingInt(node -> distance(node, shard))));
         }
         for (Listener master : masters) {
             if (!assigned.contains(master)) {

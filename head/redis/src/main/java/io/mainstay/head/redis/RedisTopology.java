@@ -78,7 +78,7 @@ final class RedisTopology {
                             ? InetSocketAddress.createUnresolved(
                                     NetUtil.toAddressString(local.getAddress()), own.getPort())
                             : own;
-            nodes.add(new Listener(self(), address, true));
+            nodes.add(new Listener(self(), address, true, false));
         }
         return new View(nodes, masterAmong(nodes));
     }

@@ -16,6 +16,10 @@ import java.util.stream.IntStream;
 
 class MasterSelectorTest {
     private static List<Integer> select(int nodes, int down, IntStream leaders) {
+        return select(nodes, down, 0, leaders);
+    }
+
+    private static List<Integer> select(int nodes, int down, int drained, IntStream leaders) {
         return MasterSelector.select(
                         IntStream.rangeClosed(1, nodes)
                                 .mapToObj(
@@ -24,7 +28,8 @@ class MasterSelectorTest {
                                                         node,
                                                         InetSocketAddress.createUnresolved(
                                                                 "host", node),
-                                                        node > down))
+                                                        node > down,
+                                                        node == drained))
                                 .toList(),
                         leaders.mapToObj(
                                         leader ->
@@ -43,6 +48,12 @@ class MasterSelectorTest {
     void balancedLeadersAreTheMasters() {
         assertThat(select(5, 0, IntStream.of(4, 2, 5))).containsExactly(4, 2, 5);
         assertThat(select(1, 0, IntStream.of(1, 1))).containsExactly(1, 1);
+    }
+
+    @Test
+    void drainedNodeIsAMasterOnlyInPlaceOfAFailedOne() {
+        assertThat(select(4, 0, 2, IntStream.of(1, 3, 3))).containsExactlyInAnyOrder(1, 3, 4);
+        assertThat(select(4, 1, 2, IntStream.of(3, 3, 3))).containsExactlyInAnyOrder(2, 3, 4);
     }
 
     @Test
