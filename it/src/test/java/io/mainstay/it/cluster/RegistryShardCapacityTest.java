@@ -80,7 +80,11 @@ class RegistryShardCapacityTest {
 
             // One service fills its three nodes, whichever nodes the requests come through.
             assertThat(overfill(cluster, instances)).contains("service instances would take");
-            cluster.awaitBalanced();
+            // The full nodes are low on memory, so the leaders are not balanced again.
+            assertThat(held(cluster)).isGreaterThan(3L * instances);
+            for (NodeProcess each : cluster.nodes()) {
+                assertThat(metric(each, "instances")).isGreaterThan(instances);
+            }
         }
     }
 
