@@ -199,7 +199,25 @@ class TcpPeerLinkTest {
 
     @Test
     void sendQueueOfASlowPeerIsBounded() throws IOException {
-        TcpPeerLink one = listen(1, 0, new RecordingReceiver());
+        // Without timeouts, only a full queue can reject a frame.
+        PeerLimits limits =
+                new PeerLimits(
+                        1 << 20,
+                        2 << 20,
+                        1 << 10,
+                        10,
+                        12,
+                        LONG,
+                        LIMITS.initialBackoff(),
+                        LONG,
+                        LONG,
+                        LONG);
+        TcpPeerLink one =
+                listen(
+                        1,
+                        0,
+                        new RecordingReceiver(),
+                        new TcpPeerLink(threads, PeerThreads.MINIMAL, HostResolver.SYSTEM, limits));
         try (ServerSocket server = new ServerSocket()) {
             server.setReceiveBufferSize(64 << 10);
             server.bind(loopback(0));
@@ -207,11 +225,13 @@ class TcpPeerLinkTest {
             try (RawPeer slow = RawPeer.acceptHandshake(server, 2, MessageVersions.SUPPORTED)) {
                 sendWhenConnected(one, 2, frame(8, 0));
                 int taken = 0;
-                while (one.sendRequest(2, frame(100_000, taken))) {
+                // The queue drains into the socket's buffers until those are full, too.
+                while (one.sendRequest(2, frame(100_000, taken))
+                        || one.sendRequest(2, frame(8, taken))) {
                     taken++;
                     assertThat(taken).isLessThan(200);
                 }
-                assertThat(one.sendRequest(2, frame(8, 0))).isFalse();
+                assertThat(taken).isGreaterThanOrEqualTo(limits.queueBytes() / 100_000);
             }
         }
     }
