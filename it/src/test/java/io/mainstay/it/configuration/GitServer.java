@@ -21,7 +21,7 @@ import java.util.zip.GZIPInputStream;
 
 /// Serves a repository on loopback with Git's own `upload-pack`, to the user `ann` with the password
 /// `s3cret`.
-final class GitServer implements AutoCloseable {
+public final class GitServer implements AutoCloseable {
 
     final Path directory;
 
@@ -30,7 +30,7 @@ final class GitServer implements AutoCloseable {
 
     private final HttpServer server;
 
-    GitServer(Path directory) throws IOException {
+    public GitServer(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         git("init -b master");
         // Searching large random files for deltas would take longer than the mirror waits.
@@ -41,7 +41,7 @@ final class GitServer implements AutoCloseable {
         server.start();
     }
 
-    String uri() {
+    public String uri() {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/config.git";
     }
 
@@ -59,7 +59,7 @@ final class GitServer implements AutoCloseable {
     }
 
     /// @param files alternating paths and contents
-    void commit(String... files) throws IOException {
+    public void commit(String... files) throws IOException {
         for (int i = 0; i < files.length; i += 2) {
             Path file = directory.resolve(files[i]);
             Files.createDirectories(file.getParent());

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.domain;
 
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
@@ -47,6 +48,11 @@ public interface Domain extends AutoCloseable {
 
     /// Called once the heads accept connections.
     default void onListening() {}
+
+    /// Applies those of a running node's changed settings that need no restart, and returns their keys.
+    default List<String> reconfigure(SettingValues values) {
+        return List.of();
+    }
 
     /// Registers the domain's metrics. Called once, after [#start].
     default void registerMetrics(MetricRegistry meters) {}

@@ -139,6 +139,7 @@ public record RpcMethod<Q, A>(
         public static final int NODE_USAGE = 238;
         public static final int OBJECT_STORE_PROBE = 239;
         public static final int ACCEPT_DAMAGE = 240;
+        public static final int STORE_SETTINGS = 248;
 
         private Numbers() {}
     }

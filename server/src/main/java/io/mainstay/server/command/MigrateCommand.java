@@ -110,7 +110,7 @@ public final class MigrateCommand extends AdminCommand {
 
     @Option(
             names = "--overwrite",
-            description = "With --apply: replaces documents that differ on the node.")
+            description = "With --apply: replaces documents and stored settings that differ.")
     private boolean overwrite;
 
     private final List<ApplyOutcome> outcomes = new ArrayList<>();
@@ -178,8 +178,8 @@ public final class MigrateCommand extends AdminCommand {
         boolean createsAdmin =
                 CliJson.list(client.get("/users"), "items").isEmpty() && plan.needsAdmin();
         PlanApplier applier = new PlanApplier(plan, client, this::onOutcome);
-        applier.checkSettings();
         applier.applyContent(overwrite);
+        applier.applySettings(overwrite);
         // The first user would lock out the local clients that a node without users admits.
         applier.openListeners(createsAdmin && networks.isEmpty() ? PlanApplier.LOOPBACK : networks);
         new PlanUserApplier(

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Merges defaults, file, environment and flags; later layers override earlier ones. Reports all
@@ -109,11 +110,31 @@ public final class ConfigLoader {
         flags.forEach(
                 (key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
         loader.applyPlan();
-        loader.validateCombinations();
-        if (!loader.problems.isEmpty()) {
-            throw new ConfigException(loader.problems);
+        return loader.finish(StoredSettings.read(new ResolvedConfig(settings, loader.values)));
+    }
+
+    /// Returns the configuration with further [StoredSettings].
+    public static ResolvedConfig withStored(ResolvedConfig config, Map<String, String> stored)
+            throws ConfigException {
+        ConfigLoader loader = new ConfigLoader(config.settings());
+        config.all().forEach(value -> loader.values.put(value.setting().key(), value));
+        return loader.finish(stored);
+    }
+
+    private ResolvedConfig finish(Map<String, String> stored) throws ConfigException {
+        ResolvedConfig all = new ResolvedConfig(settings, values);
+        ConfigOrigin origin = new ConfigOrigin(Layer.STORED, StoredSettings.file(all).toString());
+        stored.forEach(
+                (key, text) -> {
+                    if (!values.containsKey(key) || all.overridingOrigin(key).isEmpty()) {
+                        set(key, text, origin);
+                    }
+                });
+        validateCombinations();
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
         }
-        return new ResolvedConfig(settings, loader.values);
+        return all;
     }
 
     /// Sets the keys of the migration plan that no layer has set.
@@ -125,15 +146,14 @@ public final class ConfigLoader {
             return;
         }
         try {
-            for (Map.Entry<String, String> setting : PlanFile.read(file).settings().entrySet()) {
-                Value current = values.get(setting.getKey());
-                if (current == null || current.origin().layer() == Layer.DEFAULT) {
-                    set(
-                            setting.getKey(),
-                            setting.getValue(),
-                            new ConfigOrigin(Layer.FILE, file.toString()));
-                }
-            }
+            Map<String, String> planned = new TreeMap<>(PlanFile.read(file).settings());
+            planned.keySet()
+                    .removeIf(
+                            key ->
+                                    values.containsKey(key)
+                                            && given.overridingOrigin(key).isPresent());
+            planned.forEach(
+                    (key, text) -> set(key, text, new ConfigOrigin(Layer.FILE, file.toString())));
         } catch (IOException e) {
             report(
                     given,

@@ -9,12 +9,19 @@ public record ConfigOrigin(Layer layer, String location) {
     /// Later layers override earlier ones.
     public enum Layer {
         DEFAULT,
+        /// See [StoredSettings].
+        STORED,
         FILE,
         ENVIRONMENT,
         FLAG
     }
 
     static final ConfigOrigin DEFAULT = new ConfigOrigin(Layer.DEFAULT, "default");
+
+    /// Whether the operator has set the value in a file, a variable or a flag.
+    public boolean isConfigured() {
+        return layer != Layer.DEFAULT && layer != Layer.STORED;
+    }
 
     @Override
     public String toString() {

@@ -3,9 +3,12 @@ package io.mainstay.server.config;
 import io.mainstay.common.Check;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.configuration.git.GitSettings;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The validated value and the origin of every key.
 public final class ResolvedConfig implements SettingValues {
@@ -43,6 +46,15 @@ public final class ResolvedConfig implements SettingValues {
 
     public Value value(String key) {
         return Check.present(values.get(key), "no setting %s", key);
+    }
+
+    /// Returns where the operator has configured a key, which a migration plan then cannot set. A Git
+    /// URL covers all keys of the mirror, so that one repository's password is never sent to another.
+    public Optional<ConfigOrigin> overridingOrigin(String key) {
+        return Stream.of(key, key.startsWith(GitSettings.PREFIX) ? GitSettings.PREFIX + "uri" : key)
+                .map(each -> value(each).origin())
+                .filter(ConfigOrigin::isConfigured)
+                .findFirst();
     }
 
     @Override

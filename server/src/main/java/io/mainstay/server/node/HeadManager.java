@@ -1,11 +1,15 @@
 package io.mainstay.server.node;
 
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.server.config.ConfigOrigin;
+import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.controller.DataListeners;
 import io.mainstay.server.directory.NewDirectoryMarker;
 
@@ -32,6 +36,9 @@ final class HeadManager implements NodeHeads, DataListeners {
 
     private final List<HeadFactory> factories;
 
+    /// The heads with stored port settings. A call to the admin API must not keep a node from starting, so their ports may be in use.
+    private final List<HeadFactory> storedListeners;
+
     /// Changes while requests already read it.
     private final List<Started> running = new CopyOnWriteArrayList<>();
 
@@ -39,6 +46,7 @@ final class HeadManager implements NodeHeads, DataListeners {
 
     private final List<HeadFactory> dataFactories = new ArrayList<>();
     private final List<Head> dataHeads = new ArrayList<>();
+    private final List<Head> addedHeads = new ArrayList<>();
 
     /// The subset of `dataFactories` whose heads are not started.
     private final List<HeadFactory> closedFactories = new ArrayList<>();
@@ -49,8 +57,29 @@ final class HeadManager implements NodeHeads, DataListeners {
     private final List<Consumer<Map<String, String>>> watchers = new ArrayList<>();
     private String loggedFailure = "";
 
-    HeadManager(List<HeadFactory> factories) {
-        this.factories = factories;
+    HeadManager(NodeConfig config) {
+        factories = config.modules().heads();
+        storedListeners =
+                factories.stream()
+                        .filter(
+                                factory ->
+                                        portKeys(factory).stream()
+                                                .anyMatch(
+                                                        key ->
+                                                                config.values()
+                                                                                .value(key)
+                                                                                .origin()
+                                                                                .layer()
+                                                                        == ConfigOrigin.Layer
+                                                                                .STORED))
+                        .toList();
+    }
+
+    static List<String> portKeys(HeadFactory factory) {
+        return factory.ports().stream()
+                .flatMap(port -> port.settings().stream())
+                .map(Setting::key)
+                .toList();
     }
 
     @Override
@@ -113,12 +142,33 @@ final class HeadManager implements NodeHeads, DataListeners {
             return Optional.of(head);
         } catch (PortUnavailableException unavailable) {
             PortUnavailableException inUse = unavailable.withLikelyOwner(factories);
-            if (!factory.toleratesPortConflict(headContext.settings())) {
+            if (!factory.toleratesPortConflict(headContext.settings())
+                    && !storedListeners.contains(factory)) {
                 throw inUse;
             }
             LOG.warn("{} The node continues without this listener.", inUse.getMessage());
             return Optional.empty();
         }
+    }
+
+    /// Starts a head that was off, or whose port was in use.
+    ///
+    /// @throws IOException with a user-facing message
+    synchronized void add(HeadFactory factory, SettingValues settings) throws IOException {
+        if (context == null || closedFactories.contains(factory)) {
+            throw new IOException(
+                    "the node is stopping, or lacks the data replicas for this listener");
+        }
+        HeadContext changed = context.withSettings(settings);
+        try {
+            Head head = factory.start(changed);
+            running.add(new Started(factory, head));
+            addedHeads.add(head);
+        } catch (PortUnavailableException unavailable) {
+            throw unavailable.withLikelyOwner(factories);
+        }
+        LOG.info("Now serving {}", factory.ports().getFirst().description());
+        watchers.forEach(watcher -> watcher.accept(addresses()));
     }
 
     private void stop(Head head) {
@@ -182,6 +232,7 @@ final class HeadManager implements NodeHeads, DataListeners {
 
     private synchronized void onStopping() {
         context = null;
+        addedHeads.reversed().forEach(this::stop);
         stopDataHeads();
     }
 

@@ -19,6 +19,7 @@ import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PeerNodeStats;
+import io.mainstay.head.base.SettingsAdmin;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
@@ -111,7 +112,7 @@ public final class ServerNode implements StartedNode {
     private volatile boolean hasStarted;
 
     private ServerNode(NodeConfig config) {
-        heads = new HeadManager(config.modules().heads());
+        heads = new HeadManager(config);
     }
 
     /// Starts a node and returns when it serves clients.
@@ -160,7 +161,13 @@ public final class ServerNode implements StartedNode {
                             config.bind(),
                             advertised == null ? null : advertised.host());
             services.register(ClusterListeners.class, listeners);
+            SettingsAdminService settings =
+                    new SettingsAdminService(core, config.values().settings());
+            services.register(SettingsAdmin.class, settings);
             node.startHeads(config, core, tracing);
+            SettingsUpdater updater = new SettingsUpdater(config.values(), core, node.heads);
+            node.parts.add(updater);
+            settings.onStarted(updater);
             core.domains().forEach(Domain::onListening);
             core.cluster().onStarted(listeners.published(node.addresses()));
             node.watchAddresses(bound -> core.cluster().setListeners(listeners.published(bound)));

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 /// The settings `documents.git.*`.
 public record GitSettings(SettingValues values) {
 
+    public static final String PREFIX = "documents.git.";
+
     private static final Setting URL =
             text(
                     "uri",
@@ -73,7 +75,7 @@ public record GitSettings(SettingValues values) {
                     WEBHOOK_SECRET);
 
     private static Setting text(String name, String defaultValue, String description) {
-        return Setting.of(Setting.Type.TEXT, "documents.git." + name, defaultValue, description);
+        return Setting.of(Setting.Type.TEXT, PREFIX + name, defaultValue, description);
     }
 
     public boolean isEnabled() {

@@ -140,13 +140,22 @@ public final class ConfigurationDomain implements Domain {
         services.get(ServiceRuntime.class).every(ServiceRuntime.TICK, service::tick);
         services.register(Documents.class, service);
         services.register(NacosDefaultIdStore.class, service);
-        GitSettings git = new GitSettings(context.settings());
-        if (git.isEnabled()) {
-            gitMirror = new GitMirror(git, service, context.platform(), services);
-            gitMirror.registerCheck(services.get(HealthChecks.class));
-            services.get(ServiceRuntime.class).every(GitMirror.TICK, gitMirror::tick);
-            services.register(GitSource.class, gitMirror);
+        reconfigure(context.settings());
+    }
+
+    /// Starts the Git mirror, unless one is running.
+    @Override
+    public synchronized List<String> reconfigure(SettingValues values) {
+        GitSettings git = new GitSettings(values);
+        if (gitMirror != null || !git.isEnabled()) {
+            return List.of();
         }
+        NodeServices services = context.services();
+        gitMirror = new GitMirror(git, service(), context.platform(), services);
+        gitMirror.registerCheck(services.get(HealthChecks.class));
+        services.get(ServiceRuntime.class).every(GitMirror.TICK, gitMirror::tick);
+        services.register(GitSource.class, gitMirror);
+        return GitSettings.ALL.stream().map(Setting::key).toList();
     }
 
     private DocumentService.Policy policy() {
@@ -200,7 +209,7 @@ public final class ConfigurationDomain implements Domain {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         // The service runtime stops the periodic tasks.
         if (gitMirror != null) {
             gitMirror.close();

@@ -47,6 +47,12 @@ public record HeadContext(
     /// @param version the Mainstay version
     public record NodeIdentity(String id, String cluster, String version) {}
 
+    public HeadContext withSettings(SettingValues changed) {
+        return new HeadContext(
+                changed, node, host, loopback, tls, platform, logins, services, endpoints, meters,
+                resources);
+    }
+
     /// Returns the authenticator for the ports of a protocol.
     public Authenticator authenticator(ClientProtocol protocol) {
         return new AccessAuthenticator(

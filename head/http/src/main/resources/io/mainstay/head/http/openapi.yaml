@@ -293,6 +293,52 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/cluster/settings:
+    post:
+      tags: [cluster]
+      operationId: storeSettings
+      summary: Stores the settings of a migration plan on all nodes, and opens closed listeners. Other keys are rejected. Requires the ADMIN role.
+      parameters:
+        - name: overwrite
+          in: query
+          description: Replaces values that were stored earlier.
+          schema: { type: boolean, default: false }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [settings]
+              properties:
+                settings: { type: object, additionalProperties: { type: string } }
+      responses:
+        "200":
+          description: An outcome for each node and key.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [node, key, state, detail]
+                      properties:
+                        node: { type: string }
+                        key: { type: string }
+                        state:
+                          type: string
+                          enum: [UNCHANGED, APPLIED, PENDING, OVERRIDDEN, FAILED]
+                          description: PENDING needs a restart. OVERRIDDEN means that the node's own configuration has another value.
+                        detail: { type: string }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/cluster/authority:
     post:
       tags: [cluster]
@@ -1864,6 +1910,37 @@ paths:
         "200":
           description: The number is stored, and slots move in the background.
           content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/notifications:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    post:
+      tags: [redis]
+      operationId: addRedisNotifications
+      summary: Adds event classes to notify-keyspace-events. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [classes]
+              properties:
+                classes: { type: string, description: "Redis's letters, such as Ex." }
+      responses:
+        "200":
+          description: All classes of the namespace.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [classes, changed]
+                properties:
+                  classes: { type: string }
+                  changed: { type: boolean }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }

@@ -92,6 +92,7 @@ class AdminRolePermissionsTest {
         "POST, /cluster/finalize, 403, 403, 403",
         "POST, /cluster/authority, 403, 403, 403",
         "POST, /cluster/confirm-time, 403, 403, 403",
+        "POST, /cluster/settings, 403, 403, 403",
         "POST, /cluster/groups/1/accept-damage, 403, 403, 403",
         "DELETE, /cluster/nodes/1, 403, 403, 403",
         "GET, /users, 403, 403, 403",

@@ -75,7 +75,11 @@ public final class PlanApplier {
         if (!plan.redisEviction().isEmpty()) {
             setRedisEviction();
         }
-        plan.routes().forEach(this::importRoutes);
+        if (!plan.redisEvents().isEmpty()) {
+Object response = client.post("/redis/notifications?namespace=default", Map.of("classes", plan.redisEvents()));
+report(Boolean.TRUE.equals(CliJson.member(response, "changed")) ? Effect.UPDATED : Effect.UNCHANGED, "Redis notify-keyspace-events " + plan.redisEvents());
+}
+plan.routes().forEach(this::importRoutes);
     }
 
     private void createNamespace(PlannedNamespace namespace) {
@@ -269,37 +273,34 @@ public final class PlanApplier {
         report(Effect.CREATED, item);
     }
 
-    /// Compares the plan's settings with a running node, which cannot change them.
-    public void checkSettings() {
-        Object listeners = CliJson.member(client.get("/overview"), "addresses");
-        plan.settings()
-                .forEach(
-                        (key, value) -> {
-                            String listener = key.replaceFirst("\\.port$", "");
-                            Object address = CliJson.member(listeners, listener);
-                            if (!key.endsWith(".port")) {
-                                if (!key.endsWith(".enabled")) {
-                                    report(
-                                            Effect.NOTE,
-                                            "setting "
-                                                    + key
-                                                    + " takes effect only with 'mainstay start --plan'");
-                                }
-                            } else if (address == null) {
-                                report(
-                                        Effect.DIFFERS,
-                                        "listener "
-                                                + listener
-                                                + " is closed: restart the node with 'mainstay start --plan'");
-                            } else if (address.toString().matches(".*:" + value + "(/.*)?")) {
-                                report(Effect.UNCHANGED, "listener " + listener);
-                            } else {
-                                report(
-                                        Effect.NOTE,
-                                        "listener %s is at %s, but the applications use port %s"
-                                                .formatted(listener, address, value));
-                            }
-                        });
+    /// Stores the plan's settings on every node, and opens their closed listeners.
+    ///
+    /// @param overwrite whether to replace the values of an earlier plan
+    public void applySettings(boolean overwrite) {
+        Object response =
+                client.post(
+                        "/cluster/settings?overwrite=" + overwrite,
+                        Map.of("settings", plan.settings()));
+        for (Object item : CliJson.list(response, "items")) {
+            String key = String.valueOf(CliJson.member(item, "key"));
+            Effect effect =
+                    switch (String.valueOf(CliJson.member(item, "state"))) {
+                        case "UNCHANGED" -> Effect.UNCHANGED;
+                        case "APPLIED" -> Effect.UPDATED;
+                        // Nodes that share a machine, or are behind a load balancer, have other
+                        // ports.
+                        case "OVERRIDDEN" -> key.endsWith(".port") ? Effect.NOTE : Effect.DIFFERS;
+                        default -> Effect.DIFFERS;
+                    };
+            Object detail = CliJson.member(item, "detail");
+            report(
+                    effect,
+                    "setting %s on %s%s"
+                            .formatted(
+                                    key,
+                                    CliJson.member(item, "node"),
+                                    "".equals(detail) ? "" : ": " + detail));
+        }
     }
 
     private void report(Effect effect, String item) {

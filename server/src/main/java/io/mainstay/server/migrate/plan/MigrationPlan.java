@@ -15,6 +15,7 @@ import java.util.SortedMap;
 /// @param definitions RabbitMQ definitions, as JSON
 /// @param redisMaxBytes 0 keeps the automatic limit
 /// @param redisEviction the policy of all databases; empty keeps the default
+/// @param redisEvents the classes of `notify-keyspace-events`
 public record MigrationPlan(
         int version,
         SortedMap<String, String> settings,
@@ -25,7 +26,7 @@ public record MigrationPlan(
         List<String> vhosts,
         List<String> definitions,
         long redisMaxBytes,
-        String redisEviction,
+        String redisEviction, String redisEvents,
         List<PlannedDocument> documents,
         List<PlannedRoutes> routes) {
     public static final int VERSION = 1;

@@ -52,7 +52,7 @@ final class ConfigServerPlanner {
         }
         draft.report.add(
                 Section.MOVES,
-                "Documents of %s: a node that starts with the plan mirrors them"
+                "Documents of %s: the nodes mirror them once the plan is applied"
                         .formatted(server.value(PREFIX + "git.uri")));
         return handled;
     }

@@ -2,6 +2,7 @@ package io.mainstay.server.migrate.planner;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.configuration.api.DocumentKey;
@@ -10,6 +11,7 @@ import io.mainstay.configuration.api.DocumentMetadata;
 import io.mainstay.configuration.properties.FileTextDecoder;
 import io.mainstay.configuration.properties.PropertyFileException;
 import io.mainstay.server.config.SettingsCatalog;
+import io.mainstay.server.config.StoredSettings;
 import io.mainstay.server.migrate.plan.MigrationPlan;
 import io.mainstay.server.migrate.plan.MigrationPlan.PlannedDocument;
 import io.mainstay.server.migrate.plan.MigrationPlan.PlannedNamespace;
@@ -45,11 +47,12 @@ final class PlanDraft {
     final List<String> definitions = new ArrayList<>();
     final List<PlannedRoutes> routes = new ArrayList<>();
 
-    /// The route files of all gateways by name, also of those that are held back.
+    /// The route files of all gateways by name, also of those that are blocked.
     final SortedMap<String, String> routeFiles = new TreeMap<>();
 
     long redisMaxBytes;
     String redisEviction = "";
+String redisEvents = "";
 
     private record Claim(Object value, String source) {}
 
@@ -78,6 +81,7 @@ final class PlanDraft {
 
     /// Moves the setting `name` of a source to the node setting `key`.
     void set(String key, String value, String source, String name) {
+        Check.that(StoredSettings.isStorable(key), "%s cannot be stored", key);
         Setting setting = Objects.requireNonNull(catalog.find(key), key);
         if (setting.validate(value).isPresent()) {
             notMoved(source, "%s (%s allows %s)".formatted(name, key, setting.allowedText()));
@@ -192,8 +196,7 @@ final class PlanDraft {
                 logins.vhosts(),
                 definitions,
                 redisMaxBytes,
-                redisEviction,
-                List.copyOf(documents.values()),
+                redisEviction, redisEvents, List.copyOf(documents.values()),
                 routes);
     }
 }

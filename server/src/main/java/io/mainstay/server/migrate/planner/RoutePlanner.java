@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// Plans the routes of a Spring Cloud Gateway or Zuul application.
 ///
 /// The routes of a gateway move all or not at all: without one route, its requests could match
-/// another. They are held back unless all of the gateway's code and configuration was read and has
+/// another. They are blocked unless all of the gateway's code and configuration was read and has
 /// no access check.
 final class RoutePlanner {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+)");
@@ -126,7 +126,7 @@ final class RoutePlanner {
                 reason ->
                         draft.report.add(
                                 Section.STAYS,
-                                "Gateway %s, whose routes are held back: %s"
+                                "Gateway %s, whose routes are blocked: %s"
                                         .formatted(name, reason)));
         draft.report.add(
                 Section.MANUAL,

@@ -2,14 +2,13 @@ package io.mainstay.head.config.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.common.NodeServices;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.config.ConfigCall;
 import io.mainstay.head.config.ConfigRequestException;
 import io.mainstay.head.config.ConfigResponse;
 import io.mainstay.head.web.RequestBodyReader;
-
-import org.jspecify.annotations.Nullable;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -22,16 +21,18 @@ import javax.crypto.spec.SecretKeySpec;
 /// `POST /monitor`: polls the Git repository now. The body only takes part in the signature, so a
 /// caller cannot choose what is fetched.
 ///
-/// @param source `null` if this node mirrors no repository
-record GitWebhook(@Nullable GitSource source) {
+/// @param services has a [GitSource] once this node mirrors a repository
+record GitWebhook(NodeServices services) {
 
     private static final int MAX_BODY_BYTES = 1 << 20;
 
     void handle(ConfigCall call) {
-        if (source == null) {
-            throw new ConfigRequestException(404, "This node has no documents.git.uri");
-        }
-        GitSource git = source;
+        GitSource git =
+                services.find(GitSource.class)
+                        .orElseThrow(
+                                () ->
+                                        new ConfigRequestException(
+                                                404, "This node has no documents.git.uri"));
         String secret = git.webhookSecret();
         String signature = call.header("X-Hub-Signature-256");
         String token = call.header("X-Gitlab-Token") + call.header("X-Gitee-Token");

@@ -4,7 +4,6 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
-import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -77,7 +76,7 @@ public final class SpringConfigHeadFactory implements HeadFactory {
         CipherDecryptor decryptor =
                 keyFile.isPresent() ? CipherDecryptor.read(keyFile.get()) : null;
         boolean decryptsForAnonymous = context.settings().isOn(CipherDecryptor.ANONYMOUS_SETTING);
-        GitWebhook webhook = new GitWebhook(context.services().find(GitSource.class).orElse(null));
+        GitWebhook webhook = new GitWebhook(context.services());
         ConfigListener listener =
                 new ConfigListener(
                         context,

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.cluster;
 
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.SettingsAdmin;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 
@@ -17,6 +18,7 @@ public final class ClusterRoutes {
         List<AdminRoute> routes = new ArrayList<>(new ClusterCalls(cluster).routes());
         routes.addAll(
                 new ConfirmationCalls(context.find(ClusterAdmin.Confirmations.class)).routes());
+        routes.add(new SettingsCalls(context.find(SettingsAdmin.class)).route());
         routes.add(new StopHook(cluster).route());
         return routes;
     }

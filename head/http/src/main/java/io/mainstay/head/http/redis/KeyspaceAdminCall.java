@@ -84,7 +84,7 @@ record KeyspaceAdminCall(
     }
 
     /// Responds and returns false if the reply is an error.
-    private boolean requireSuccess(Reply reply) {
+    boolean requireSuccess(Reply reply) {
         if (!(reply instanceof Reply.Failure(String message))) {
             return true;
         }

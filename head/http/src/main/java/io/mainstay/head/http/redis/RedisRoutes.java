@@ -48,7 +48,7 @@ public final class RedisRoutes {
                         "/memory",
                         Action.OPERATE,
                         EmptyJson.class,
-                        RedisSettingCalls::setMemoryLimit),
+                        RedisSettingCalls::setMemoryLimit), route(HttpMethod.POST, "/notifications", Action.OPERATE, RedisEventsCall.EventsJson.class, RedisEventsCall::run),
                 route(
                         HttpMethod.GET,
                         "/shards",
