@@ -1,5 +1,6 @@
 package io.mainstay.configuration.command;
 
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
@@ -77,4 +78,6 @@ public sealed interface DocumentCommand {
     @Since(FormatLevel.V0_4)
     record SeparateNacosDefault(String title, String description, boolean isConfirmed)
             implements DocumentCommand {}
+
+@Tag(11) @Since(FormatLevel.V0_4) record Replace(List<DocumentDraft> drafts, List<Documents.Removal> removals, DocumentAuthor author, StorageBounds bounds) implements DocumentCommand {}
 }

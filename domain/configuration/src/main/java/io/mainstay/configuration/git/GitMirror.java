@@ -129,10 +129,10 @@ public final class GitMirror implements GitSource, AutoCloseable {
         Map<String, Tip> groups = remote.listGroups();
         mirrored.entrySet().retainAll(groups.entrySet());
         if (!retained.equals(groups.keySet())) {
-            remove(
-                    before,
-                    key -> !groups.containsKey(key.group()),
-                    new DocumentAuthor("git", settings.uri()));
+            DocumentAuthor author = new DocumentAuthor("git", settings.uri());
+for (List<Documents.Removal> label : removals(before, key -> !groups.containsKey(key.group())).stream().collect(Collectors.groupingBy(each -> each.key().group())).values()) {
+write(done -> documents.replace(List.of(), label, author, done));
+}
             retained = Set.copyOf(groups.keySet());
         }
         List<String> failed = new ArrayList<>();
@@ -176,38 +176,25 @@ public final class GitMirror implements GitSource, AutoCloseable {
                 changed.add(draft.withPrecondition(new Precondition.Revision(current.revision())));
             }
         }
-        if (!changed.isEmpty()) {
-            write(done -> documents.publishAll(changed, false, author, done));
-            LOG.info(
-                    "Published {} documents of group {} from {}",
-                    changed.size(),
-                    group,
-                    author.address());
-        }
-        Set<DocumentKey> present =
-                drafts.stream().map(DocumentDraft::key).collect(Collectors.toSet());
-        remove(before, key -> key.group().equals(group) && !present.contains(key), author);
-    }
+        Set<DocumentKey> present = drafts.stream().map(DocumentDraft::key).collect(Collectors.toSet());
+List<Documents.Removal> deleted = removals(before, key -> key.group().equals(group) && !present.contains(key));
+if (!changed.isEmpty() || !deleted.isEmpty()) {
+write(done -> documents.replace(changed, deleted, author, done));
+LOG.info("Published {} and removed {} documents of group {} from {}", changed.size(), deleted.size(), group, author.address());
+}
+}
 
-    private void remove(
-            DocumentReader before, Predicate<DocumentKey> isDeleted, DocumentAuthor author)
-            throws IOException, RetryException {
-        for (Document document : before.list(namespace())) {
-            if (document.gray() == null
-                    && document.metadata().tags().equals(GitTreeReader.TAG)
-                    && isDeleted.test(document.key())) {
-                write(
-                        done ->
-                                documents.remove(
-                                        document.key(),
-                                        new Precondition.Revision(document.revision()),
-                                        author,
-                                        done));
-            }
-        }
-    }
+private List<Documents.Removal> removals(DocumentReader before, Predicate<DocumentKey> isDeleted) {
+List<Documents.Removal> removals = new ArrayList<>();
+for (Document document : before.list(namespace())) {
+if (document.gray() == null && document.metadata().tags().equals(GitTreeReader.TAG) && isDeleted.test(document.key())) {
+removals.add(new Documents.Removal(document.key(), new Precondition.Revision(document.revision())));
+}
+}
+return removals;
+}
 
-    private DocumentReader readCurrent() throws RetryException {
+private DocumentReader readCurrent() throws RetryException {
         CompletableFuture<Optional<DocumentReader>> read = new CompletableFuture<>();
         documents.read(
                 Runnable::run,

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.service;
 
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentContent;
@@ -36,7 +37,8 @@ final class DocumentValidator {
     static Result.@Nullable Rejected<DocumentWrite> check(DocumentCommand command) {
         return switch (command) {
             case Publish publish -> checkBatch(publish.drafts());
-            case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
+            case DocumentCommand.Replace replace -> first(checkBatch(replace.drafts()), checkRemovals(replace));
+case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
             case Rollback rollback -> checkTarget(rollback.key(), "", rollback.precondition());
             case EndGray end -> checkTarget(end.key(), end.grayName(), Precondition.NONE);
             case PromoteGray promote ->
@@ -73,7 +75,18 @@ final class DocumentValidator {
         return null;
     }
 
-    static Result.Rejected<DocumentWrite> batchTooLarge() {
+    private static Result.@Nullable Rejected<DocumentWrite> checkRemovals(DocumentCommand.Replace replace) {
+Set<DocumentKey> keys = new HashSet<>();
+replace.drafts().forEach(draft -> keys.add(draft.key()));
+for (Documents.Removal removal : replace.removals()) {
+Result.Rejected<DocumentWrite> rejected = keys.add(removal.key()) ? checkTarget(removal.key(), "", removal.precondition())
+: invalid("Document %s is in the batch twice".formatted(removal.key()));
+if (rejected != null) { return rejected; }
+}
+return null;
+}
+
+static Result.Rejected<DocumentWrite> batchTooLarge() {
         return new Result.Rejected<>(
                 Result.Kind.LIMIT,
                 "Batch too large (allowed: %d documents, %d bytes); split it"

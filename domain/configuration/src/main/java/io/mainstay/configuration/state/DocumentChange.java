@@ -1,5 +1,6 @@
 package io.mainstay.configuration.state;
 
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.access.api.Quota;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
@@ -29,7 +30,7 @@ import java.util.Set;
 record DocumentChange(
         DocumentTable table, long timeMs, DocumentAuthor author, StorageBounds bounds) {
 
-    Result<DocumentWrite> publish(List<DocumentDraft> drafts, boolean skipConflicts) {
+    Result<DocumentWrite> publish(List<DocumentDraft> drafts, boolean skipConflicts, List<Documents.Removal> removals) {
         List<DocumentDraft> writes = new ArrayList<>();
         List<Effect> effects = new ArrayList<>();
         long revision = 0;
@@ -46,11 +47,20 @@ record DocumentChange(
             effects.add(effect);
             revision = Math.max(revision, revisionOf(current));
         }
-        String exceeded = checkLimits(writes);
+        List<Document> removed = new ArrayList<>();
+for (Documents.Removal removal : removals) {
+DocumentEntry entry = table.entry(removal.key());
+Document main = entry.inSlot(DocumentEntry.MAIN);
+if (!holds(removal.precondition(), main)) { return conflict(removal.key(), main); }
+removed.addAll(entry.current());
+effects.add(entry.exists() ? Effect.REMOVED : Effect.UNCHANGED);
+}
+String exceeded = checkLimits(writes, removed);
         if (exceeded != null) {
             return new Result.Rejected<>(Result.Kind.LIMIT, exceeded);
         }
-        for (DocumentDraft draft : writes) {
+        for (Document version : removed) { revision = writeRemoval(version); }
+for (DocumentDraft draft : writes) {
             revision =
                     write(draft, replacedBy(draft) == null ? Operation.CREATE : Operation.UPDATE);
         }
@@ -91,7 +101,7 @@ record DocumentChange(
         if (effect == Effect.UNCHANGED) {
             return new Result.Applied<>(DocumentWrite.of(revisionOf(current), effect));
         }
-        String exceeded = checkLimits(List.of(draft));
+        String exceeded = checkLimits(List.of(draft), List.of());
         return exceeded != null
                 ? new Result.Rejected<>(Result.Kind.LIMIT, exceeded)
                 : new Result.Applied<>(DocumentWrite.of(write(draft, Operation.ROLLBACK), effect));
@@ -149,10 +159,10 @@ record DocumentChange(
     }
 
     /// Returns an error message if the writes together exceed a limit.
-    private @Nullable String checkLimits(List<DocumentDraft> writes) {
-        long growth = 0;
+    private @Nullable String checkLimits(List<DocumentDraft> writes, List<Document> removed) { long growth = -removed.stream().mapToLong(DocumentSize::of).sum();
         Set<DocumentKey> newKeys = new HashSet<>();
         Map<String, Integer> newByNamespace = new HashMap<>();
+removed.stream().map(Document::key).distinct().forEach(key -> newByNamespace.merge(key.namespace(), -1, Integer::sum));
         Map<DocumentKey, Integer> newGrays = new HashMap<>();
         for (DocumentDraft draft : writes) {
             DocumentKey key = draft.key();

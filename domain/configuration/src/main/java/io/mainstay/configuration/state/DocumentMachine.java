@@ -1,5 +1,6 @@
 package io.mainstay.configuration.state;
 
+import java.util.List;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.NamespaceName;
@@ -63,7 +64,8 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
                 switch (command) {
                     case Publish(var drafts, var skipConflicts, var author, var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
-                                    .publish(drafts, skipConflicts);
+                                    .publish(drafts, skipConflicts, List.of());
+case DocumentCommand.Replace(var drafts, var removals, var author, var bounds) -> new DocumentChange(table, timeMs, author, bounds).publish(drafts, false, removals);
                     case Remove(var key, var precondition, var author, var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
                                     .remove(key, precondition);

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.state;
 
+import io.mainstay.configuration.api.Documents;
 import static io.mainstay.configuration.state.RandomDocumentCommands.AUTHOR;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,7 +122,20 @@ class DocumentMachineTest {
         assertThat(history(A)).containsExactly("1");
     }
 
-    @Test
+    @Test void renameIsAtomicAndFitsAFullQuota() {
+bounds = new StorageBounds(DocumentSize.of(draft(A, "1")), 1 << 30, 100, Map.of("team", 1L));
+publish(draft(A, "1"));
+assertThat(renameToB(2)).isEqualTo(Result.Kind.CONFLICT);
+assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(A);
+renameToB(1);
+assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(B);
+}
+
+private Object renameToB(long revision) {
+return run(new DocumentCommand.Replace(List.of(draft(B, "1")), List.of(new Documents.Removal(A, new Precondition.Revision(revision))), AUTHOR, bounds));
+}
+
+@Test
     void aRemovedDocumentCanBeRestoredUntilItsNamespaceIsRemoved() {
         Rollback rollback = new Rollback(A, 1, Precondition.NONE, AUTHOR, bounds);
         publish(draft(A, "1"));

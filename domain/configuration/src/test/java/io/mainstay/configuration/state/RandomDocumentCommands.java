@@ -1,5 +1,6 @@
 package io.mainstay.configuration.state;
 
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentContent;
@@ -39,7 +40,7 @@ public final class RandomDocumentCommands {
     public static DocumentCommand next(RandomGenerator random, long revision) {
         int number = random.nextInt(6);
         DocumentKey key = key(number);
-        return switch (random.nextInt(13)) {
+        return switch (random.nextInt(14)) {
             case 0, 1 -> new Remove(key, precondition(random), AUTHOR, BOUNDS);
             case 2 ->
                     new Rollback(
@@ -69,7 +70,8 @@ public final class RandomDocumentCommands {
                             random.nextBoolean(),
                             AUTHOR,
                             BOUNDS);
-            default -> new Publish(List.of(draft(key, random)), false, AUTHOR, BOUNDS);
+            case 8 -> new DocumentCommand.Replace(List.of(draft(key, random)), List.of(new Documents.Removal(key((number + 2) % 6), precondition(random))), AUTHOR, BOUNDS);
+default -> new Publish(List.of(draft(key, random)), false, AUTHOR, BOUNDS);
         };
     }
 
