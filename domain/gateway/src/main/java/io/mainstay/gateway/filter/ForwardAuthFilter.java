@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 /// @param callerHeader the service's header with the caller's name; empty for none
 /// @param rolesHeader the service's header with the caller's roles; empty for none
 /// @param describesRequest whether the service also receives the method, URL and client address
+/// @param relaysCookies whether the client receives the cookies that an admission sets
 /// @param ttlMs how long an admission is cached; 0 for never
 /// @param except the paths that pass unchecked
 public record ForwardAuthFilter(
@@ -36,7 +37,7 @@ public record ForwardAuthFilter(
         List<String> responseHeaders,
         String callerHeader,
         String rolesHeader,
-        boolean describesRequest,
+        boolean describesRequest, boolean relaysCookies,
         long ttlMs,
         long timeoutMs,
         List<PathPattern> except)
@@ -45,7 +46,8 @@ public record ForwardAuthFilter(
     /// The result of asking the service.
     public sealed interface Decision {
         /// @param fields the service's values of `responseHeaders`; shared, so not to be modified
-        record Admitted(HeaderFields fields) implements Decision {}
+        /// @param cookies the values of `Set-Cookie` for this client
+record Admitted(HeaderFields fields, List<String> cookies) implements Decision {}
 
         record Denied(DirectResponse response) implements Decision {}
     }
@@ -81,7 +83,7 @@ public record ForwardAuthFilter(
                         List.copyOf(copied),
                         args.text("callerHeader", ""),
                         args.text("rolesHeader", ""),
-                        args.flag("describeRequest", true),
+                        args.flag("describeRequest", true), args.flag("relayCookies", false),
                         args.durationMs("ttl", 0, 0, 3_600_000),
                         args.durationMs("timeout", 5_000, 1, 60_000),
                         List.copyOf(except));
@@ -109,7 +111,7 @@ public record ForwardAuthFilter(
     public @Nullable DirectResponse before(FilterContext context) {
         GatewayRequest request = context.request();
         if (except.stream().anyMatch(pattern -> pattern.match(request.tokens()) != null)) {
-            responseHeaders.forEach(request.fields()::remove);
+            responseHeaders.forEach(request.fields()::removeWithAliases);
             return null;
         }
         CompletableFuture<?> decision =
@@ -123,7 +125,8 @@ public record ForwardAuthFilter(
         }
         return switch ((Decision) decision.join()) {
             case Decision.Denied(DirectResponse response) -> response;
-            case Decision.Admitted(HeaderFields fields) -> {
+            case Decision.Admitted(HeaderFields fields, List<String> cookies) -> {
+cookies.forEach(cookie -> context.extraResponseHeaders().add("Set-Cookie", cookie));
                 admit(context, fields);
                 yield null;
             }
@@ -132,7 +135,7 @@ public record ForwardAuthFilter(
 
     private void admit(FilterContext context, HeaderFields identity) {
         HeaderFields fields = context.request().fields();
-        responseHeaders.forEach(fields::remove);
+        responseHeaders.forEach(fields::removeWithAliases);
         identity.forEach(fields::add);
         context.addCacheVariant(identity.toString());
         if (!callerHeader.isEmpty() || !rolesHeader.isEmpty()) {

@@ -59,7 +59,7 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
             key = ForwardAuthCache.keyOf(filter, subrequest.fields());
             HeaderFields cached = exchange.resources().lookups().authCache().find(key);
             if (cached != null) {
-                return CompletableFuture.completedFuture(new Decision.Admitted(cached));
+                return CompletableFuture.completedFuture(new Decision.Admitted(cached, List.of()));
             }
         }
         ForwardAuthRequest request = new ForwardAuthRequest(filter, exchange, key);
@@ -161,23 +161,24 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
     public void onComplete(HeaderFields trailers) {
         ResponseHead response = Check.present(head, "A response has no head");
         if (response.status() / 100 != 2) {
+HeaderFields relayed = copy(response.fields(), DENIAL_HEADERS);
+if (body.isTooLong()) { relayed.remove("content-encoding"); }
             decision.complete(
                     new Decision.Denied(
                             new DirectResponse(
-                                    response.status(),
-                                    copy(response.fields(), DENIAL_HEADERS),
+                                    response.status(), relayed,
                                     body.bytes())));
             return;
         }
         HeaderFields identity = copy(response.fields(), filter.responseHeaders());
-        long ttlMs = ttlMs(response.fields());
-        if (ttlMs > 0) {
+        List<String> cookies = filter.relaysCookies() ? response.fields().all("set-cookie") : List.of();
+long ttlMs = ttlMs(response.fields()); if (ttlMs > 0 && cookies.isEmpty()) {
             exchange.resources()
                     .lookups()
                     .authCache()
                     .put(cacheKey, identity, startNanos + ttlMs * 1_000_000);
         }
-        decision.complete(new Decision.Admitted(identity));
+        decision.complete(new Decision.Admitted(identity, cookies));
     }
 
     /// The service can shorten the filter's TTL, for example for a token that is about to expire.
