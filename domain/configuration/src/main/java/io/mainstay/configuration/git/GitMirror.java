@@ -187,7 +187,7 @@ LOG.info("Published {} and removed {} documents of group {} from {}", changed.si
 private List<Documents.Removal> removals(DocumentReader before, Predicate<DocumentKey> isDeleted) {
 List<Documents.Removal> removals = new ArrayList<>();
 for (Document document : before.list(namespace())) {
-if (document.gray() == null && document.metadata().tags().equals(GitTreeReader.TAG) && isDeleted.test(document.key())) {
+if (document.gray() == null && GitSource.isMirrored(document) && isDeleted.test(document.key())) {
 removals.add(new Documents.Removal(document.key(), new Precondition.Revision(document.revision())));
 }
 }

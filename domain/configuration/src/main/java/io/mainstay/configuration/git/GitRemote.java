@@ -1,5 +1,8 @@
 package io.mainstay.configuration.git;
 
+import io.mainstay.configuration.api.GitSource;
+import java.util.stream.Collectors;
+import java.util.Objects;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
@@ -50,7 +53,8 @@ final class GitRemote {
 
     /// @param ref the full name of a branch or tag
     /// @param id the commit, or an annotated tag
-    record Tip(String ref, String id) {}
+    /// @param tags those of its documents
+record Tip(String ref, String id, String tags) {}
 
     private final GitSettings settings;
     private final OutboundPolicy policy;
@@ -78,7 +82,9 @@ final class GitRemote {
                                                         + String.join(" or ", wanted)
                                                         + "; see documents.git.default-label"));
         Map<String, Tip> groups = new LinkedHashMap<>();
-        groups.put(DocumentKey.DEFAULT_GROUP, labels.get(defaultLabel));
+        Tip defaultTip = Objects.requireNonNull(labels.get(defaultLabel));
+String otherBranches = USUAL_DEFAULTS.stream().filter(label -> labels.containsKey(label) && !label.equals(defaultLabel)).map(label -> "," + GitSource.tagForOtherThan(label)).collect(Collectors.joining());
+groups.put(DocumentKey.DEFAULT_GROUP, new Tip(defaultTip.ref, defaultTip.id, GitSource.TAG + otherBranches));
         List<Pattern> patterns = settings.labels();
         labels.forEach(
                 (label, tip) -> {
@@ -112,7 +118,7 @@ final class GitRemote {
                                         new RefSpec("refs/tags/*:refs/tags/*")))) {
             for (Ref ref : connection.getRefs()) {
                 String label = Repository.shortenRefName(ref.getName());
-                Tip tip = new Tip(ref.getName(), ObjectId.toString(ref.getObjectId()));
+                Tip tip = new Tip(ref.getName(), ObjectId.toString(ref.getObjectId()), GitSource.TAG);
                 if (ref.getName().startsWith(Constants.R_HEADS)) {
                     labels.put(label, tip);
                 } else if (ref.getName().startsWith(Constants.R_TAGS)
@@ -142,7 +148,7 @@ final class GitRemote {
                 return Optional.empty();
             }
             files.addTree(commits.parseCommit(ObjectId.fromString(tip.id)).getTree());
-            return Optional.of(new GitTreeReader(settings, group, files).read());
+            return Optional.of(new GitTreeReader(settings, group, tip.tags, files).read());
         }
     }
 

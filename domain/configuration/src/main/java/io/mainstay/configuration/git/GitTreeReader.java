@@ -1,5 +1,6 @@
 package io.mainstay.configuration.git;
 
+import java.nio.charset.StandardCharsets;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
@@ -26,8 +27,7 @@ import java.util.regex.Pattern;
 /// would start without its values. Other such files, such as images, are skipped.
 final class GitTreeReader {
 
-    /// Marks the documents that the mirror may remove.
-    static final String TAG = "git-mirror";
+    
 
     /// A few Git objects can describe a tree of any size.
     private static final int MAX_ENTRIES = DocumentLimits.MAX_BATCH_DOCUMENTS;
@@ -37,11 +37,12 @@ final class GitTreeReader {
     private final String namespace;
     private final List<Pattern> searchPaths;
     private final String group;
+private final String tags;
     private final TreeWalk files;
     private final Map<DocumentKey, DocumentDraft> drafts = new LinkedHashMap<>();
     private long totalBytes;
 
-    GitTreeReader(GitSettings settings, String group, TreeWalk files) {
+    GitTreeReader(GitSettings settings, String group, String tags, TreeWalk files) { this.tags = tags;
         this.namespace = settings.namespace();
         this.searchPaths = settings.searchPaths();
         this.group = group;
@@ -63,14 +64,20 @@ final class GitTreeReader {
             String path = files.getPathString();
             if (files.isSubtree()) {
                 files.enterSubtree();
-            } else if (add(path) instanceof String problem && CONFIGURATION.matcher(path).find()) {
+            } else if (add(path) instanceof String problem && isConfiguration(path)) {
                 throw new IOException(path + ": " + problem);
             }
         }
         return List.copyOf(drafts.values());
     }
 
-    /// Adds the current file, or returns why it cannot be a document.
+    /// Whether a client could load the file by the name of its application, or import it.
+private boolean isConfiguration(String path) {
+String name = nameOf(path);
+return CONFIGURATION.matcher(name).find() && !name.contains(" ") && (!name.contains(":") || new DocumentKey(namespace, group, name).validate() == null);
+}
+
+/// Adds the current file, or returns why it cannot be a document.
     private @Nullable String add(String path) throws IOException {
         DocumentKey key = new DocumentKey(namespace, group, nameOf(path));
         if (key.validate() instanceof String invalid) {
@@ -91,11 +98,14 @@ final class GitTreeReader {
         if (totalBytes > DocumentLimits.MAX_BATCH_BYTES) {
             throw new IOException("the files exceed " + DocumentLimits.MAX_BATCH_BYTES + " bytes");
         }
-        DocumentContent content =
-                DocumentContent.wrap(
-                        objects.open(files.getObjectId(0))
-                                .getBytes(DocumentLimits.MAX_CONTENT_BYTES));
-        if (!content.isUtf8()) {
+        byte[] bytes = objects.open(files.getObjectId(0)).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
+DocumentContent content = DocumentContent.wrap(bytes);
+if (!content.isUtf8() && path.endsWith(".properties")) {
+// The standard encoding of this format. A zero byte indicates UTF-16 instead.
+String text = new String(bytes, StandardCharsets.ISO_8859_1);
+content = text.indexOf(0) < 0 ? DocumentContent.of(text) : content;
+}
+if (!content.isUtf8()) {
             return "is not valid UTF-8";
         }
         drafts.put(
@@ -103,7 +113,7 @@ final class GitTreeReader {
                 DocumentDraft.of(
                         key,
                         content,
-                        new DocumentMetadata(DocumentTypes.fromName(path), path, "", TAG, "")));
+                        new DocumentMetadata(DocumentTypes.fromName(path), path, "", tags, "")));
         return null;
     }
 

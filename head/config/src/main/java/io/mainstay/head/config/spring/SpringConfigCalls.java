@@ -1,5 +1,6 @@
 package io.mainstay.head.config.spring;
 
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.access.api.Principal;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
@@ -42,7 +43,9 @@ final class SpringConfigCalls {
     /// The revisions of the documents that were read.
     private final List<Long> revisions = new ArrayList<>();
 
-    record EnvironmentJson(
+    private boolean hasSkippedOtherBranch;
+
+record EnvironmentJson(
             String name,
             List<String> profiles,
             @Nullable String label,
@@ -135,7 +138,7 @@ final class SpringConfigCalls {
         // A client tries its next label after a 404.
         if (revisions.isEmpty()
                 && (!reader.isCurrent()
-                        || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
+                        || hasSkippedOtherBranch || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
             throw ConfigRequestException.notFound(
                     reader,
                     "No documents for application '%s' in group '%s'"
@@ -178,9 +181,14 @@ final class SpringConfigCalls {
     private @Nullable DocumentContent find(String label, String name) {
         budget.charge(name.length());
         Document document = reader.resolve(new DocumentKey(namespace, label, name), client);
-        if (document == null) {
-            return DEFAULT_LABELS.contains(label) ? find(DocumentKey.DEFAULT_GROUP, name) : null;
-        }
+        if (document == null && DEFAULT_LABELS.contains(label)) {
+document = reader.resolve(new DocumentKey(namespace, DocumentKey.DEFAULT_GROUP, name), client);
+if (document != null && GitSource.isFromOtherBranch(document, label)) {
+hasSkippedOtherBranch = true;
+return null;
+}
+}
+if (document == null) { return null; }
         revisions.add(document.revision());
         return document.content();
     }
