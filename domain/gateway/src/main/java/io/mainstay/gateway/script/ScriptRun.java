@@ -37,7 +37,7 @@ public final class ScriptRun {
     private static final LuaSandbox SANDBOX =
             new LuaSandbox(
                     globals -> {
-                        // A script's own yield could not be told from a lookup's.
+                        // A script's own yield could not be distinguished from a lookup's.
                         globals.put("coroutine", null);
                         HttpLibrary.addTo(globals);
                         RedisReadLibrary.addTo(globals);

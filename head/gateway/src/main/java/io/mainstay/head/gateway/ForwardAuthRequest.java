@@ -1,5 +1,7 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.MemoryPool;
+import java.util.Objects;
 import io.mainstay.common.Check;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.ForwardAuthFilter;
@@ -25,7 +27,10 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
     /// A denial with a larger body is relayed without it.
     private static final int MAX_BODY_BYTES = 16 << 10;
 
-    private static final List<String> DENIAL_HEADERS =
+    /// Parts are never removed, so services are hashed to this many.
+private static final int MAX_POOL_PARTS = 251;
+
+private static final List<String> DENIAL_HEADERS =
             List.of(
                     "Cache-Control",
                     "Content-Encoding",
@@ -101,7 +106,10 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
 
     private void send(GatewayRequest subrequest) {
         long bytes = (long) MAX_BODY_BYTES + subrequest.fields().wireBytes();
-        if (!exchange.memory().tryAdd(bytes, 0)) {
+        // Each service has its own part, so that a hung one leaves room for the others and for scripts.
+MemoryPool pool = exchange.resources().lookups().memory();
+MemoryPool part = pool.partOf("auth-" + Math.floorMod(Objects.hash(filter.namespace(), filter.uri().host(), filter.uri().port()), MAX_POOL_PARTS));
+if (pool.isOverdrawn() || !part.tryAdd(bytes, 0)) {
             fail("was not called: the pool gateway-filters is full");
             return;
         }
@@ -136,7 +144,7 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
         var _ =
                 decision.thenRun(
                         () -> {
-                            exchange.memory().release(bytes);
+                            part.release(bytes);
                             timer.cancel(false);
                             dispatcher.abort();
                         });
