@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 final class GatewayCodeScanner {
     private static final Pattern FILTER =
             Pattern.compile(
-                    "\\b(?:GlobalFilter|GatewayFilter|\\w*GatewayFilterFactory|\\w*RoutePredicateFactory|WebFilter|ZuulFilter|HttpHeadersFilter|HandlerFilterFunction"
-                            + "|OncePerRequestFilter|GenericFilterBean|FilterRegistrationBean|\\w*FilterChain|\\w*HandlerInterceptor\\w*|InterceptorRegistry|RouteLocatorBuilder|GatewayRouterFunctions|RouteDefinition(?:Locator|Repository|Writer)"
-                            + "|(?:Server)?HttpSecurity|WebSecurityConfigurerAdapter|Enable\\w*(?:Security|ResourceServer|OAuth2Sso)|Sa(?:Reactor|Servlet)Filter|ShiroFilterFactoryBean)\\b");
+                    "\\b(?:[A-Z]\\w*Filter|\\w*HandlerDecorator\\w*|\\w*GatewayFilterFactory|\\w*RoutePredicateFactory|HandlerFilterFunction"
+                            + "|GenericFilterBean|FilterRegistrationBean|\\w*FilterChain|\\w*HandlerInterceptor\\w*|InterceptorRegistry|RouteLocatorBuilder|GatewayRouterFunctions|RouteDefinition(?:Locator|Repository|Writer)"
+                            + "|(?:Server)?HttpSecurity|WebSecurityConfigurerAdapter|Enable\\w*(?:Security|ResourceServer|OAuth2Sso)|ShiroFilterFactoryBean)\\b");
     private static final Pattern CONTROLLER =
             Pattern.compile("@(?:Rest)?Controller\\b|\\bRouterFunction\\b");
     private static final Pattern SECURITY_LIBRARY =

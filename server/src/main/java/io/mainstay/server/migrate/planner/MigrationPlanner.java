@@ -132,7 +132,9 @@ public final class MigrationPlanner {
         compose.services().forEach(service -> draft.replaced.addAll(matcher.servers(service)));
         List<MiddlewareClient> clients = new ArrayList<>();
         applications.forEach(application -> clients.addAll(ClientFinder.find(application, draft)));
-        for (MiddlewareClient client : clients) {
+        List<MiddlewareClient> configured = List.copyOf(clients);
+applications.forEach(application -> clients.addAll(StarterClientFinder.find(application, builds, configured, draft)));
+for (MiddlewareClient client : clients) {
             draft.replaced.add(client.server());
             draft.logins.addClient(client);
             if (!client.server().hasVhosts()) {

@@ -148,6 +148,9 @@ String redisEvents = "";
                                         MAX_DOCUMENT_BYTES));
             }
             addNamespace(key.namespace());
+if (!document.metadata().encryptedDataKey().isEmpty()) {
+report.add(Section.MANUAL, "These documents stay encrypted, so their clients need Nacos's encryption plugin", key.name());
+}
             report.add(
                     Section.MOVES,
                     "Documents of %s, to %s/%s".formatted(source, key.namespace(), key.group()),

@@ -1,5 +1,7 @@
 package io.mainstay.server.migrate.planner;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.TextTable;
 import io.mainstay.configuration.properties.PropertyEntry;
@@ -30,7 +32,7 @@ final class RoutePlanner {
     private final PlanDraft draft;
     private final SpringApplication gateway;
 
-    /// The lines of the route file, which has the gateway's whole active configuration.
+    /// The lines of the route file, which has the gateway's active configuration.
     private final List<String> lines = new ArrayList<>();
 
     /// The source of each line.
@@ -172,25 +174,21 @@ final class RoutePlanner {
                 + diagnostic.message().replaceFirst(", allowed: .{200,}", "");
     }
 
-    private String writeRouteFile() {
+    /// The profiles are selected, and the imports are part of the file. The settings of clients have passwords, and do not affect routes.
+private static boolean isOmitted(String key, Set<String> referenced) {
+return key.matches("spring\\.(profiles|config\\.import|config\\.activate).*")
+|| (key.matches("spring\\.(data|datasource|redis|rabbitmq|kafka|mail|cloud\\.(nacos|config))\\..*") && !referenced.contains(key));
+}
+
+private String writeRouteFile() {
+Set<String> referenced = gateway.environment().activeDocuments().stream().flatMap(List::stream).flatMap(entry -> PLACEHOLDER.matcher(entry.rawValue()).results()).map(match -> SpringEnvironment.normalize(match.group(1))).collect(Collectors.toSet());
         for (List<PropertyEntry> document : gateway.environment().activeDocuments()) {
             String origin = gateway.originOf(document);
             append("--- # " + TextTable.printableMessage(origin), origin);
             Map<String, PropertyEntry> distinct = new LinkedHashMap<>();
             document.forEach(entry -> distinct.put(entry.key(), entry));
-            for (PropertyEntry entry : distinct.values()) {
-                // The profiles are selected, and the imports are part of the file.
-                if (!SpringEnvironment.normalize(entry.key())
-                        .matches("spring\\.(profiles|config\\.import|config\\.activate).*")) {
-                    append(
-                            CliJson.write(entry.key())
-                                    + ": "
-                                    + (entry.typedValue() instanceof String text
-                                            ? CliJson.write(text)
-                                            : entry.rawValue()),
-                            origin + ":" + entry.line());
-                }
-            }
+            distinct.keySet().removeIf(key -> isOmitted(SpringEnvironment.normalize(key), referenced));
+YamlListWriter.write(List.copyOf(distinct.values())).forEach(line -> append(line.text(), origin + ":" + line.sourceLine()));
         }
         List<String> names =
                 PLACEHOLDER

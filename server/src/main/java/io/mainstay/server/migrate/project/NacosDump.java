@@ -1,5 +1,6 @@
 package io.mainstay.server.migrate.project;
 
+import java.util.stream.Stream;
 import com.alibaba.druid.sql.ast.SQLExpr;
 import com.alibaba.druid.sql.ast.SQLStatement;
 import com.alibaba.druid.sql.ast.expr.SQLBinaryOpExpr;
@@ -47,7 +48,11 @@ public final class NacosDump {
     private static final Pattern DOCUMENT_INSERT =
             Pattern.compile(
                     "(?i)\\b(?:into|insert|replace)[\\s`\"]++(?:[\\w-]++[`\"]?\\.[`\"]?)?config_info\\b");
-    private static final Pattern HEAD =
+    
+/// The rows of PostgreSQL, Oracle and SQL Server, whose strings have other escapes.
+private static final Pattern OTHER_DIALECT = Pattern.compile("(?im)^(?:copy \\S{0,99}|insert into (?:public\\.|\\S{0,99}[\"\\[]))\\bconfig_info\\b");
+
+private static final Pattern HEAD =
             Pattern.compile(
                     "(insert|replace|update|delete|truncate|drop table|create table) (?:(?:ignore|delayed|low_priority|into|from|table|if|not|exists) )*(?:\\S+ \\. )?(\\S+) .*",
                     Pattern.DOTALL);
@@ -61,7 +66,8 @@ public final class NacosDump {
     private final List<Map<String, String>> documents = new ArrayList<>();
     private final List<Map<String, String>> namespaces = new ArrayList<>();
     private final Set<String> otherTables = new TreeSet<>();
-    private String sql = "";
+    private final Map<List<String>, Map<String, String>> byKey = new HashMap<>();
+private String sql = "";
     private long replacedChars;
 
     /// The position of the current statement.
@@ -75,7 +81,11 @@ public final class NacosDump {
     /// Returns `null` if the file inserts no documents.
     public static @Nullable NacosDump read(ProjectFiles files, Path file) {
         byte[] bytes = files.bytes(file, MAX_BYTES);
-        if (!DOCUMENT_INSERT.matcher(files.decode(file, bytes, true)).find()) {
+        String text = files.decode(file, bytes, true);
+if (OTHER_DIALECT.matcher(text).find()) {
+throw files.invalid(file, 0, "this dump of Nacos is not for MySQL: export the documents in Nacos's console instead, and leave the file out with --exclude");
+}
+if (!DOCUMENT_INSERT.matcher(text).find()) {
             return null;
         }
         NacosDump dump = new NacosDump(files, file);
@@ -176,9 +186,9 @@ public final class NacosDump {
                                         .map(column -> identifier(column.getName().getSimpleName()))
                                         .toList());
                 case SQLInsertStatement insert ->
-                        addRows(table, insert.getColumns(), insert.getValuesList(), rows);
+                        addRows(table, insert.getColumns(), insert.getValuesList(), rows, false);
                 case SQLReplaceStatement replace ->
-                        addRows(table, replace.getColumns(), replace.getValuesList(), rows);
+                        addRows(table, replace.getColumns(), replace.getValuesList(), rows, true);
                 case SQLUpdateStatement update -> update(update, rows);
                 default -> throw invalid("the statement does not end with ';'");
             }
@@ -188,8 +198,7 @@ public final class NacosDump {
     private void addRows(
             String table,
             List<SQLExpr> named,
-            List<SQLInsertStatement.ValuesClause> tuples,
-            List<Map<String, String>> rows) {
+            List<SQLInsertStatement.ValuesClause> tuples, List<Map<String, String>> rows, boolean replaces) {
         List<String> names =
                 named.isEmpty()
                         ? columns.get(table)
@@ -211,11 +220,22 @@ public final class NacosDump {
             for (int i = 0; i < names.size(); i++) {
                 assign(row, names.get(i), values.get(i));
             }
-            rows.add(row);
+            Map<String, String> earlier = byKey.get(keyOf(row));
+if (replaces && earlier != null && keyOf(earlier).equals(keyOf(row))) {
+earlier.clear();
+earlier.putAll(row);
+} else {
+byKey.put(keyOf(row), row);
+rows.add(row);
+}
         }
     }
 
-    /// Maintained dumps patch their documents with `UPDATE` and `REPLACE()`.
+    private static List<String> keyOf(Map<String, String> row) {
+return Stream.of("tenant_id", "group_id", "data_id").map(column -> row.getOrDefault(column, "")).toList();
+}
+
+/// Maintained dumps patch their documents with `UPDATE` and `REPLACE()`.
     private void update(SQLUpdateStatement update, List<Map<String, String>> rows) {
         if (update.getLimit() != null) {
             throw unsupported("LIMIT");

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class ProjectFiles {
     public static final int MAX_TEXT_BYTES = 4 << 20;
     private static final int MAX_FILES = 200_000;
-    static final PropertyLimits LIMITS = new PropertyLimits(100_000, 16 << 20, "");
+    public static final PropertyLimits LIMITS = new PropertyLimits(100_000, 16 << 20, "");
     private static final Set<String> BUILD_OUTPUT = Set.of("target", "build", "out", "bin");
 
     private final Path root;
