@@ -137,7 +137,9 @@ public final class AdminClient {
         try {
             return create(path, body);
         } catch (CliException failure) {
-            throw failure.exitCode() == ExitCode.CONFLICT && !failure.errorCode().equals("LAST_ADMIN") ? Existence.conflict(description, alternative)
+            throw failure.exitCode() == ExitCode.CONFLICT
+                            && !failure.errorCode().equals("LAST_ADMIN")
+                    ? Existence.conflict(description, alternative)
                     : failure;
         }
     }

@@ -1,6 +1,5 @@
 package io.mainstay.it.configuration;
 
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -92,20 +92,25 @@ class GitMirrorTest {
         Conditions.await(text, DEADLINE, () -> cli(node, "status -o json").out().contains(text));
     }
 
-    @Test void masterNeverServesMainAndLegacyFilesDoNotBlockACommit() throws Exception {
-git.git("checkout -b main");
-Files.write(git.directory.resolve("shop.properties"), "a=café".getBytes(StandardCharsets.ISO_8859_1));
-git.commit("docs/shop copy.yml", "a: 3");
-try (EmbeddedNode node = EmbeddedNode.start(directory, git.settings(POLLING))) {
-awaitShop(node, "main", "a: café");
-assertThat(get(node, "/shop/default/master").status()).isEqualTo(404);
-}
-try (EmbeddedNode node = EmbeddedNode.start(directory, git.settings(POLLING, "documents.git.labels=master"))) {
-awaitShop(node, "master", "a: 1");
-}
-}
+    @Test
+    void masterNeverServesMainAndLegacyFilesDoNotBlockACommit() throws Exception {
+        git.git("checkout -b main");
+        Files.write(
+                git.directory.resolve("shop.properties"),
+                "a=café".getBytes(StandardCharsets.ISO_8859_1));
+        git.commit("docs/shop copy.yml", "a: 3");
+        try (EmbeddedNode node = EmbeddedNode.start(directory, git.settings(POLLING))) {
+            awaitShop(node, "main", "a: café");
+            assertThat(get(node, "/shop/default/master").status()).isEqualTo(404);
+        }
+        try (EmbeddedNode node =
+                EmbeddedNode.start(
+                        directory, git.settings(POLLING, "documents.git.labels=master"))) {
+            awaitShop(node, "master", "a: 1");
+        }
+    }
 
-@Test
+    @Test
     void labelsFollowTheRepositoryAndSecretsNeedALogin() throws Exception {
         git.git("tag -a v1 -m release");
         git.git("branch DEFAULT_GROUP");

@@ -407,30 +407,55 @@ class CustomLogicTest {
                 () -> gateway.status("/a", "Authorization", "200") == 200 && checked.size() > 2);
     }
 
-    @Test void identityHeadersAreRemovedInBothSpellings() throws Exception {
-startAuthService("ALIASES");
-for (String filter : List.of("{name: ForwardAuth, args: {uri: 'lb://aliases', caller-header: X-User}}", "{name: RequestScript, args: {source: \"request.remove_header('X-User')\"}}")) {
-gateway.route(echo, filter);
-assertThat(gateway.get("/", "Authorization", "200", "X_User", "root", "X_Other", "kept").body()).contains("kept").doesNotContain("root");
-}
-}
+    @Test
+    void identityHeadersAreRemovedInBothSpellings() throws Exception {
+        startAuthService("ALIASES");
+        for (String filter :
+                List.of(
+                        "{name: ForwardAuth, args: {uri: 'lb://aliases', caller-header: X-User}}",
+                        "{name: RequestScript, args: {source: \"request.remove_header('X-User')\"}}")) {
+            gateway.route(echo, filter);
+            assertThat(
+                            gateway.get(
+                                            "/",
+                                            "Authorization",
+                                            "200",
+                                            "X_User",
+                                            "root",
+                                            "X_Other",
+                                            "kept")
+                                    .body())
+                    .contains("kept")
+                    .doesNotContain("root");
+        }
+    }
 
-@Test void forwardAuthRelaysCookiesAndDropsTheEncodingOfAnOmittedBody() throws Exception {
-gateway.serve("ROTATING", "", exchange -> {
-exchange.getResponseHeaders().add("Set-Cookie", "session=2");
-exchange.getResponseHeaders().add("Content-Encoding", "gzip");
-exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Cookie") ? 200 : 401, 0);
-exchange.getResponseBody().write(new byte[20_000]);
-exchange.close();
-});
-gateway.route(echo, "{name: ForwardAuth, args: {uri: 'lb://rotating', ttl: 1h, relay-cookies: true}}");
-for (int round = 0; round < 2; round++) {
-assertThat(gateway.get("/", "Cookie", "session=1").headers().allValues("Set-Cookie")).containsExactly("session=2");
-}
-assertThat(gateway.get("/").headers().map()).containsKey("set-cookie").doesNotContainKey("content-encoding");
-}
+    @Test
+    void forwardAuthRelaysCookiesAndDropsTheEncodingOfAnOmittedBody() throws Exception {
+        gateway.serve(
+                "ROTATING",
+                "",
+                exchange -> {
+                    exchange.getResponseHeaders().add("Set-Cookie", "session=2");
+                    exchange.getResponseHeaders().add("Content-Encoding", "gzip");
+                    exchange.sendResponseHeaders(
+                            exchange.getRequestHeaders().containsKey("Cookie") ? 200 : 401, 0);
+                    exchange.getResponseBody().write(new byte[20_000]);
+                    exchange.close();
+                });
+        gateway.route(
+                echo,
+                "{name: ForwardAuth, args: {uri: 'lb://rotating', ttl: 1h, relay-cookies: true}}");
+        for (int round = 0; round < 2; round++) {
+            assertThat(gateway.get("/", "Cookie", "session=1").headers().allValues("Set-Cookie"))
+                    .containsExactly("session=2");
+        }
+        assertThat(gateway.get("/").headers().map())
+                .containsKey("set-cookie")
+                .doesNotContainKey("content-encoding");
+    }
 
-@Test
+    @Test
     void forwardAuthDeniesWithoutADecision() throws Exception {
         gateway.serve("STALLED", "", _ -> {});
         gateway.route(echo, "{name: ForwardAuth, args: {uri: 'lb://stalled', timeout: 50ms}}");

@@ -1,6 +1,5 @@
 package io.mainstay.it.memory;
 
-import redis.clients.jedis.Jedis;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +21,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import redis.clients.jedis.Jedis;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,11 +105,13 @@ class GatewayMemoryTest {
         routes.append(
                 "  - {id: few, uri: 'http://127.0.0.1:%d', predicates: ['Path=/few/**']}\n"
                         .formatted(http2.startService(4)));
-        routes.append("""
+        routes.append(
+"""
   - {id: script, uri: 'no://op', predicates: ['Path=/script/**'], filters: [{name: RequestScript, args: {source: "redis.call('GET', request.path()) respond(200)"}}]}
   - {id: auth, uri: 'no://op', predicates: ['Path=/auth'], filters: [{name: ForwardAuth, args: {uri: 'http://127.0.0.1:%d/held', timeout: 60s}}]}
-""".formatted(service.getAddress().getPort()));
-clients.add(http2);
+"""
+                        .formatted(service.getAddress().getPort()));
+        clients.add(http2);
         Path file = Files.writeString(home.resolve("routes.yml"), routes);
         node =
                 NodeProcess.start(
@@ -191,38 +194,50 @@ clients.add(http2);
         return socket;
     }
 
-    @ParameterizedTest @ValueSource(ints = {500_000, 3_000_000}) void largeRedisRepliesOfScriptsAreBounded(int bytes) throws Exception {
-try (Jedis redis = new Jedis(node.address(), node.redisPort(), StoreClient.TIMEOUT_MS)) {
-redis.set("/script/large", "x".repeat(bytes));
-}
-List<Socket> sockets = new ArrayList<>();
-for (int i = 0; i < 600; i++) {
-sockets.add(sendAndStall("GET /script/large HTTP/1.1\r\nHost: a\r\n"));
-}
-for (Socket socket : sockets) { socket.getOutputStream().write("\r\n".getBytes(UTF_8)); }
-for (Socket socket : sockets) {
-assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8)).matches(bytes > 1 << 20 ? "HTTP/1.1 50[03]" : "HTTP/1.1 (200|503)");
-}
-}
+    @ParameterizedTest
+    @ValueSource(ints = {500_000, 3_000_000})
+    void largeRedisRepliesOfScriptsAreBounded(int bytes) throws Exception {
+        try (Jedis redis = new Jedis(node.address(), node.redisPort(), StoreClient.TIMEOUT_MS)) {
+            redis.set("/script/large", "x".repeat(bytes));
+        }
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < 600; i++) {
+            sockets.add(sendAndStall("GET /script/large HTTP/1.1\r\nHost: a\r\n"));
+        }
+        for (Socket socket : sockets) {
+            socket.getOutputStream().write("\r\n".getBytes(UTF_8));
+        }
+        for (Socket socket : sockets) {
+            assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
+                    .matches(bytes > 1 << 20 ? "HTTP/1.1 50[03]" : "HTTP/1.1 (200|503)");
+        }
+    }
 
-@Test void hungAuthenticationServiceLeavesRoomForScripts() throws Exception {
-Socket latest;
-do {
-assertThat(clients).hasSizeLessThan(5_000);
-latest = sendAndStall("GET /auth HTTP/1.1\r\nHost: a\r\nCookie: " + "c".repeat(7_000) + "\r\n\r\n");
-} while (isHeld(latest));
-assertThat(get("/script/small")).isEqualTo("200 0");
-}
+    @Test
+    void hungAuthenticationServiceLeavesRoomForScripts() throws Exception {
+        Socket latest;
+        do {
+            assertThat(clients).hasSizeLessThan(5_000);
+            latest =
+                    sendAndStall(
+                            "GET /auth HTTP/1.1\r\nHost: a\r\nCookie: "
+                                    + "c".repeat(7_000)
+                                    + "\r\n\r\n");
+        } while (isHeld(latest));
+        assertThat(get("/script/small")).isEqualTo("200 0");
+    }
 
-/// Waits until the request has reached the service, or has a response.
-private boolean isHeld(Socket socket) throws Exception {
-while (!held.tryAcquire(1, TimeUnit.MILLISECONDS)) {
-if (socket.getInputStream().available() > 0) { return false; }
-}
-return true;
-}
+    /// Waits until the request has reached the service, or has a response.
+    private boolean isHeld(Socket socket) throws Exception {
+        while (!held.tryAcquire(1, TimeUnit.MILLISECONDS)) {
+            if (socket.getInputStream().available() > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(strings = {"/edit/fixed", "/edit/chunked"})
     void responsesThatDoNotFitAreRejected(String path) throws Exception {
         String edited = "200 " + (DOCUMENT.length - "\"password\":1,".length());

@@ -44,16 +44,19 @@ class MigrateApplyTest {
     void applySetsUpARunningNodeAndCanBeRepeated() throws Exception {
         ShopProject shop = ShopProject.copyTo(directory);
         CliRunner.Result first;
-try (EmbeddedNode node = EmbeddedNode.start(directory, "gateway.port=0")) {
-String server = "--server=" + node.httpUrl();
-assertThat(shop.migrate(server, "--apply").exitCode()).isEqualTo(ExitCode.USAGE);
-first = shop.migrate(server, "--apply", "--allow-weak-passwords");
-assertThat(first.exitCode()).as(first.toString()).isEqualTo(ExitCode.CONFLICT);
-assertThat(first.out().lines().filter(line -> line.startsWith("differs"))).as("the settings of broker.conf need a restart").hasSize(2).allMatch(line -> line.contains("rocketmq."));
-assertRedisAndAmqpLogins(node);
-}
-try (EmbeddedNode node = EmbeddedNode.start(directory, "gateway.port=0")) {
-String server = "--server=" + node.httpUrl();
+        try (EmbeddedNode node = EmbeddedNode.start(directory, "gateway.port=0")) {
+            String server = "--server=" + node.httpUrl();
+            assertThat(shop.migrate(server, "--apply").exitCode()).isEqualTo(ExitCode.USAGE);
+            first = shop.migrate(server, "--apply", "--allow-weak-passwords");
+            assertThat(first.exitCode()).as(first.toString()).isEqualTo(ExitCode.CONFLICT);
+            assertThat(first.out().lines().filter(line -> line.startsWith("differs")))
+                    .as("the settings of broker.conf need a restart")
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("rocketmq."));
+            assertRedisAndAmqpLogins(node);
+        }
+        try (EmbeddedNode node = EmbeddedNode.start(directory, "gateway.port=0")) {
+            String server = "--server=" + node.httpUrl();
             try (StockNacosClient nacos =
                     StockNacosClient.config(
                             NacosClientVersion.V2, node.nacosAddress(), "namespace=shop")) {
@@ -164,7 +167,8 @@ String server = "--server=" + node.httpUrl();
             assertThatThrownBy(() -> redis.get("cart")).hasMessageContaining("NOAUTH");
             redis.auth("123456");
             assertThat(redis.set("cart", "full")).isEqualTo("OK");
-            assertThat(redis.configGet("*")).containsEntry("notify-keyspace-events", "xE")
+            assertThat(redis.configGet("*"))
+                    .containsEntry("notify-keyspace-events", "xE")
                     .containsEntry("maxmemory", "8388608")
                     .containsEntry("maxmemory-policy", "allkeys-lru");
         }

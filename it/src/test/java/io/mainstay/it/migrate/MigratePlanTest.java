@@ -150,45 +150,63 @@ class MigratePlanTest {
         assertThat(section("stays")).contains("guards.yaml");
     }
 
-    @Test void filterFromALibraryBlocksRoutes() throws IOException {
-for (String code : List.of("@Import(com.corp.TokenCheckFilter.class)", "HttpHandlerDecoratorFactory guard() {}")) {
-shop.write("edge/src/main/java/Beans.java", code);
-assertThat(shop.plan().routes()).as(code).isEmpty();
-}
-}
+    @Test
+    void filterFromALibraryBlocksRoutes() throws IOException {
+        for (String code :
+                List.of(
+                        "@Import(com.corp.TokenCheckFilter.class)",
+                        "HttpHandlerDecoratorFactory guard() {}")) {
+            shop.write("edge/src/main/java/Beans.java", code);
+            assertThat(shop.plan().routes()).as(code).isEmpty();
+        }
+    }
 
-@Test void routeFileHasListsAndNoPasswordsOfClients() throws IOException {
-shop.replace(EDGE, "spring:", "spring:\n  datasource.password: hidden");
-assertThat(shop.plan().routes().getFirst().content()).contains("  - id: ").doesNotContain("[0]", "hidden");
-}
+    @Test
+    void routeFileHasListsAndNoPasswordsOfClients() throws IOException {
+        shop.replace(EDGE, "spring:", "spring:\n  datasource.password: hidden");
+        assertThat(shop.plan().routes().getFirst().content())
+                .contains("  - id: ")
+                .doesNotContain("[0]", "hidden");
+    }
 
-@Test void starterWithoutPropertiesIsAClient() throws IOException {
-shop.write("orders/pom.xml", pom("spring-kafka"));
-assertThat(shop.plan().anonymousListeners()).containsKey("kafka");
-}
+    @Test
+    void starterWithoutPropertiesIsAClient() throws IOException {
+        shop.write("orders/pom.xml", pom("spring-kafka"));
+        assertThat(shop.plan().anonymousListeners()).containsKey("kafka");
+    }
 
-@Test void unpackedExportKeepsItsGroups() throws IOException {
-shop.write("export/.metadata.yml", "metadata: []");
-shop.write("export/pay/rates.yml", "a: 1");
-assertThat(documents(shop.plan())).contains("shop/pay/rates.yml");
-}
+    @Test
+    void unpackedExportKeepsItsGroups() throws IOException {
+        shop.write("export/.metadata.yml", "metadata: []");
+        shop.write("export/pay/rates.yml", "a: 1");
+        assertThat(documents(shop.plan())).contains("shop/pay/rates.yml");
+    }
 
-@Test void otherDialectsAreRejectedAndReplaceTakesTheLaterRow() throws IOException {
-String row = " (data_id, group_id, content) VALUES ('a', 'G', '%s');\n";
-for (String start : List.of("COPY public.config_info", "INSERT INTO public.config_info", "INSERT INTO \"NACOS\".\"CONFIG_INFO\"")) {
-shop.write("sql/more.sql", start + row);
-assertThat(shop.tryPlan().err()).as(start).contains("more.sql", "not for MySQL");
-}
-shop.write("sql/more.sql", ("INSERT INTO config_info" + row + "REPLACE INTO config_info" + row).formatted("old", "new"));
-assertThat(shop.plan().documents().getFirst().content()).isEqualTo("new");
-}
+    @Test
+    void otherDialectsAreRejectedAndReplaceTakesTheLaterRow() throws IOException {
+        String row = " (data_id, group_id, content) VALUES ('a', 'G', '%s');\n";
+        for (String start :
+                List.of(
+                        "COPY public.config_info",
+                        "INSERT INTO public.config_info",
+                        "INSERT INTO \"NACOS\".\"CONFIG_INFO\"")) {
+            shop.write("sql/more.sql", start + row);
+            assertThat(shop.tryPlan().err()).as(start).contains("more.sql", "not for MySQL");
+        }
+        shop.write(
+                "sql/more.sql",
+                ("INSERT INTO config_info" + row + "REPLACE INTO config_info" + row)
+                        .formatted("old", "new"));
+        assertThat(shop.plan().documents().getFirst().content()).isEqualTo("new");
+    }
 
-@Test void mergeTagsOfComposeAreRejected() throws IOException {
-shop.write("compose.override.yaml", "services:\n  cache:\n    ports: !reset []");
-assertThat(shop.tryPlan().err()).contains("compose.override.yaml", "!reset");
-}
+    @Test
+    void mergeTagsOfComposeAreRejected() throws IOException {
+        shop.write("compose.override.yaml", "services:\n  cache:\n    ports: !reset []");
+        assertThat(shop.tryPlan().err()).contains("compose.override.yaml", "!reset");
+    }
 
-@Test
+    @Test
     void serverWithALoginIsNeverOpened() throws IOException {
         shop.replace("compose.yaml", "MODE=standalone", "NACOS_AUTH_ENABLE=true");
         shop.write("conf/broker.conf", "aclEnable=true");

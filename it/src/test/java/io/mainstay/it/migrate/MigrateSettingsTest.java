@@ -1,110 +1,167 @@
 package io.mainstay.it.migrate;
 
-import org.junit.jupiter.api.io.TempDir;
-import io.mainstay.server.config.ConfigLoader;
-import java.util.List;
-import io.mainstay.testkit.TestHttp;
-import io.mainstay.it.EmbeddedNode;
-import io.mainstay.server.config.ConfigException;
-import io.mainstay.server.config.ResolvedConfig;
-import java.time.Duration;
-import java.net.URI;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.net.ServerSocket;
-import io.mainstay.cli.CliJson;
-import java.net.InetAddress;
-import io.mainstay.it.cluster.TestCluster;
-import java.nio.file.Path;
-import io.mainstay.cli.AdminClient;
-import io.mainstay.it.CliRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.configuration.GitServer;
+import io.mainstay.server.config.ConfigException;
+import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.config.ResolvedConfig;
 import io.mainstay.server.config.StoredSettings;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /// `migrate --apply` changes the listeners and settings of running nodes.
 class MigrateSettingsTest {
-private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-@TempDir Path directory;
+    @TempDir Path directory;
 
-@Test void configServerMovesToAllNodesWithoutARestart() throws Exception {
-try (GitServer git = new GitServer(directory.resolve("repository"));
-TestCluster<EmbeddedNode> cluster = TestCluster.embedded(directory, 3, "spring-config.port=0")) {
-git.commit("shop.yml", "a: 1");
-ShopProject project = new ShopProject(directory.resolve("project"));
-project.write("config/pom.xml", "<project><artifactId>config</artifactId><dependencies><dependency><artifactId>spring-cloud-config-server</artifactId></dependency></dependencies></project>");
-project.write("config/src/main/resources/application.yml", "spring.cloud.config.server.git: {uri: '%s', username: ann, password: s3cret}".formatted(git.uri()));
-String[] apply = {"--server=" + cluster.node(2).httpUrl(), "--apply"};
-CliRunner.Result first = project.migrate(apply);
-assertThat(first.exitCode()).as(first.toString()).isZero();
-assertThat(first.out()).doesNotContain("s3cret");
-for (EmbeddedNode node : cluster.nodes()) {
-String url = node.addresses().get("spring-config") + "/shop-default.properties";
-await().atMost(TIMEOUT).until(() -> TestHttp.get(url).body().equals("a: 1"));
-}
-assertThat(project.migrate(apply).out()).contains("unchanged").doesNotContain("updated");
+    @Test
+    void configServerMovesToAllNodesWithoutARestart() throws Exception {
+        try (GitServer git = new GitServer(directory.resolve("repository"));
+                TestCluster<EmbeddedNode> cluster =
+                        TestCluster.embedded(directory, 3, "spring-config.port=0")) {
+            git.commit("shop.yml", "a: 1");
+            ShopProject project = new ShopProject(directory.resolve("project"));
+            project.write(
+                    "config/pom.xml",
+                    "<project><artifactId>config</artifactId><dependencies><dependency><artifactId>spring-cloud-config-server</artifactId></dependency></dependencies></project>");
+            project.write(
+                    "config/src/main/resources/application.yml",
+                    "spring.cloud.config.server.git: {uri: '%s', username: ann, password: s3cret}"
+                            .formatted(git.uri()));
+            String[] apply = {"--server=" + cluster.node(2).httpUrl(), "--apply"};
+            CliRunner.Result first = project.migrate(apply);
+            assertThat(first.exitCode()).as(first.toString()).isZero();
+            assertThat(first.out()).doesNotContain("s3cret");
+            for (EmbeddedNode node : cluster.nodes()) {
+                String url = node.addresses().get("spring-config") + "/shop-default.properties";
+                await().atMost(TIMEOUT).until(() -> TestHttp.get(url).body().equals("a: 1"));
+            }
+            assertThat(project.migrate(apply).out())
+                    .contains("unchanged")
+                    .doesNotContain("updated");
 
-cluster.stop(3);
-assertThat(store(cluster.node(1), "", "spring-config.enabled", "true")).containsExactlyInAnyOrder("UNCHANGED", "UNCHANGED", "FAILED");
-}
-}
+            cluster.stop(3);
+            assertThat(store(cluster.node(1), "", "spring-config.enabled", "true"))
+                    .containsExactlyInAnyOrder("UNCHANGED", "UNCHANGED", "FAILED");
+        }
+    }
 
-@Test void portInUseKeepsNoNodeFromStarting() throws Exception {
-ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-try (other) {
-String port = "spring-config.port=" + other.getLocalPort();
-try (EmbeddedNode node = EmbeddedNode.start(directory, port)) {
-assertThat(store(node, "", "spring-config.enabled", "true")).containsExactly("FAILED");
-}
-try (EmbeddedNode node = EmbeddedNode.start(directory, port)) {
-await().atMost(TIMEOUT).until(() -> admin(node).get("/overview").toString().contains("settings-pending"));
-other.close();
-await().atMost(TIMEOUT).until(() -> store(node, "", "spring-config.enabled", "true").contains("APPLIED"));
-assertThat(TestHttp.get(node.addresses().get("spring-config") + "/shop/default").status()).isEqualTo(200);
-}
-}
-}
+    @Test
+    void portInUseKeepsNoNodeFromStarting() throws Exception {
+        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (other) {
+            String port = "spring-config.port=" + other.getLocalPort();
+            try (EmbeddedNode node = EmbeddedNode.start(directory, port)) {
+                assertThat(store(node, "", "spring-config.enabled", "true"))
+                        .containsExactly("FAILED");
+            }
+            try (EmbeddedNode node = EmbeddedNode.start(directory, port)) {
+                await().atMost(TIMEOUT)
+                        .until(
+                                () ->
+                                        admin(node)
+                                                .get("/overview")
+                                                .toString()
+                                                .contains("settings-pending"));
+                other.close();
+                await().atMost(TIMEOUT)
+                        .until(
+                                () ->
+                                        store(node, "", "spring-config.enabled", "true")
+                                                .contains("APPLIED"));
+                assertThat(
+                                TestHttp.get(
+                                                node.addresses().get("spring-config")
+                                                        + "/shop/default")
+                                        .status())
+                        .isEqualTo(200);
+            }
+        }
+    }
 
-@Test void storedSettingsAreValidatedAndYieldToTheOperator() throws Exception {
-try (EmbeddedNode node = EmbeddedNode.start(directory, "amqp.channel-max=9")) {
-assertThatThrownBy(() -> store(node, "", "gateway.static-root", "/")).hasMessageContaining("gateway.static-root");
-assertThatThrownBy(() -> store(node, "", "kafka.partitions", "many")).hasMessageContaining("kafka.partitions");
-assertThat(store(node, "", "documents.git.username", "ann")).containsExactly("FAILED");
-assertThat(store(node, "", "amqp.channel-max", "7")).containsExactly("OVERRIDDEN");
-assertThat(store(node, "", "kafka.partitions", "5")).containsExactly("PENDING");
-assertThat(store(node, "", "kafka.partitions", "6")).containsExactly("FAILED");
-assertThat(store(node, "?overwrite=true", "kafka.partitions", "6")).containsExactly("PENDING");
-}
-assertThat(StoredSettings.read(resolve(Map.of()))).isEqualTo(Map.of("kafka.partitions", "6"));
-assertThat(resolve(Map.of()).text("kafka.partitions")).isEqualTo("6");
-assertThat(resolve(Map.of("kafka.partitions", "2")).text("kafka.partitions")).isEqualTo("2");
-}
+    @Test
+    void storedSettingsAreValidatedAndYieldToTheOperator() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory, "amqp.channel-max=9")) {
+            assertThatThrownBy(() -> store(node, "", "gateway.static-root", "/"))
+                    .hasMessageContaining("gateway.static-root");
+            assertThatThrownBy(() -> store(node, "", "kafka.partitions", "many"))
+                    .hasMessageContaining("kafka.partitions");
+            assertThat(store(node, "", "documents.git.username", "ann")).containsExactly("FAILED");
+            assertThat(store(node, "", "amqp.channel-max", "7")).containsExactly("OVERRIDDEN");
+            assertThat(store(node, "", "kafka.partitions", "5")).containsExactly("PENDING");
+            assertThat(store(node, "", "kafka.partitions", "6")).containsExactly("FAILED");
+            assertThat(store(node, "?overwrite=true", "kafka.partitions", "6"))
+                    .containsExactly("PENDING");
+        }
+        assertThat(StoredSettings.read(resolve(Map.of())))
+                .isEqualTo(Map.of("kafka.partitions", "6"));
+        assertThat(resolve(Map.of()).text("kafka.partitions")).isEqualTo("6");
+        assertThat(resolve(Map.of("kafka.partitions", "2")).text("kafka.partitions"))
+                .isEqualTo("2");
+    }
 
-@Test void storedPasswordStaysTextAndBelongsToItsRepository() throws Exception {
-String password = " a\"b\\c\nbind: ${x} #\u0085密😀 ";
-try (GitServer git = new GitServer(directory.resolve("repository")); EmbeddedNode node = EmbeddedNode.start(directory)) {
-admin(node).post("/cluster/settings", Map.of("settings", Map.of("documents.git.uri", git.uri(), "documents.git.username", "ann", "documents.git.password", password)));
-assertThat(resolve(Map.of()).text("documents.git.password")).isEqualTo(password);
-assertThat(resolve(Map.of("documents.git.uri", git.uri() + "2")).text("documents.git.password")).isEmpty();
-store(node, "?overwrite=true", "documents.git.uri", git.uri() + "2");
-assertThat(resolve(Map.of()).text("documents.git.password")).isEmpty();
-}
-}
+    @Test
+    void storedPasswordStaysTextAndBelongsToItsRepository() throws Exception {
+        String password = " a\"b\\c\nbind: ${x} #\u0085密😀 ";
+        try (GitServer git = new GitServer(directory.resolve("repository"));
+                EmbeddedNode node = EmbeddedNode.start(directory)) {
+            admin(node)
+                    .post(
+                            "/cluster/settings",
+                            Map.of(
+                                    "settings",
+                                    Map.of(
+                                            "documents.git.uri",
+                                            git.uri(),
+                                            "documents.git.username",
+                                            "ann",
+                                            "documents.git.password",
+                                            password)));
+            assertThat(resolve(Map.of()).text("documents.git.password")).isEqualTo(password);
+            assertThat(
+                            resolve(Map.of("documents.git.uri", git.uri() + "2"))
+                                    .text("documents.git.password"))
+                    .isEmpty();
+            store(node, "?overwrite=true", "documents.git.uri", git.uri() + "2");
+            assertThat(resolve(Map.of()).text("documents.git.password")).isEmpty();
+        }
+    }
 
-private ResolvedConfig resolve(Map<String, String> flags) throws ConfigException {
-return ConfigLoader.resolve(null, flags, Map.of("MAINSTAY_DATA_DIR", directory.resolve("data").toString()));
-}
+    private ResolvedConfig resolve(Map<String, String> flags) throws ConfigException {
+        return ConfigLoader.resolve(
+                null, flags, Map.of("MAINSTAY_DATA_DIR", directory.resolve("data").toString()));
+    }
 
-/// Returns the state of the key on each node.
-private static List<Object> store(EmbeddedNode node, String query, String key, String value) {
-Object response = admin(node).post("/cluster/settings" + query, Map.of("settings", Map.of(key, value)));
-return CliJson.list(response, "items").stream().map(item -> CliJson.member(item, "state")).toList();
-}
+    /// Returns the state of the key on each node.
+    private static List<Object> store(EmbeddedNode node, String query, String key, String value) {
+        Object response =
+                admin(node)
+                        .post("/cluster/settings" + query, Map.of("settings", Map.of(key, value)));
+        return CliJson.list(response, "items").stream()
+                .map(item -> CliJson.member(item, "state"))
+                .toList();
+    }
 
-private static AdminClient admin(EmbeddedNode node) {
-return new AdminClient(URI.create(node.httpUrl()), null, null, TIMEOUT);
-}
+    private static AdminClient admin(EmbeddedNode node) {
+        return new AdminClient(URI.create(node.httpUrl()), null, null, TIMEOUT);
+    }
 }

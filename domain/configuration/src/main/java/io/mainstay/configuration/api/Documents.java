@@ -40,10 +40,14 @@ public interface Documents {
 
     record Removal(DocumentKey key, Precondition precondition) {}
 
-/// Publishes some documents and removes others, atomically.
-void replace(List<DocumentDraft> drafts, List<Removal> removals, DocumentAuthor author, Consumer<Result<DocumentWrite>> done);
+    /// Publishes some documents and removes others, atomically.
+    void replace(
+            List<DocumentDraft> drafts,
+            List<Removal> removals,
+            DocumentAuthor author,
+            Consumer<Result<DocumentWrite>> done);
 
-/// Removes a document with its gray versions, and keeps its history. Succeeds if there is none.
+    /// Removes a document with its gray versions, and keeps its history. Succeeds if there is none.
     void remove(
             DocumentKey key,
             Precondition precondition,

@@ -1,26 +1,31 @@
 package io.mainstay.configuration.api;
 
 import java.util.List;
+
 /// The Git repository whose files this node mirrors into documents. A node has this service only with
 /// `documents.git.uri`. Thread-safe; no call blocks.
 public interface GitSource {
 
     /// Marks the documents that the mirror may remove.
-String TAG = "git-mirror";
+    String TAG = "git-mirror";
 
-/// Returns the tag of the default label's documents in a repository where `label` is another branch.
-static String tagForOtherThan(String label) { return "not-" + label; }
+    /// Returns the tag of the default label's documents in a repository where `label` is another branch.
+    static String tagForOtherThan(String label) {
+        return "not-" + label;
+    }
 
-/// Returns whether a mirrored document is known to belong to another branch than `label`.
-static boolean isFromOtherBranch(Document document, String label) {
-return isMirrored(document) && List.of(document.metadata().tags().split(",", -1)).contains(tagForOtherThan(label));
-}
+    /// Returns whether a mirrored document is known to belong to another branch than `label`.
+    static boolean isFromOtherBranch(Document document, String label) {
+        return isMirrored(document)
+                && List.of(document.metadata().tags().split(",", -1))
+                        .contains(tagForOtherThan(label));
+    }
 
-static boolean isMirrored(Document document) {
-return (document.metadata().tags() + ",").startsWith(TAG + ",");
-}
+    static boolean isMirrored(Document document) {
+        return (document.metadata().tags() + ",").startsWith(TAG + ",");
+    }
 
-String namespace();
+    String namespace();
 
     /// Returns the secret of the repository's webhook; empty if there is none.
     String webhookSecret();

@@ -1,6 +1,5 @@
 package io.mainstay.configuration.command;
 
-import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
@@ -8,6 +7,7 @@ import io.mainstay.common.codec.Tag;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.kernel.group.FormatLevel;
@@ -79,5 +79,12 @@ public sealed interface DocumentCommand {
     record SeparateNacosDefault(String title, String description, boolean isConfirmed)
             implements DocumentCommand {}
 
-@Tag(11) @Since(FormatLevel.V0_4) record Replace(List<DocumentDraft> drafts, List<Documents.Removal> removals, DocumentAuthor author, StorageBounds bounds) implements DocumentCommand {}
+    @Tag(11)
+    @Since(FormatLevel.V0_4)
+    record Replace(
+            List<DocumentDraft> drafts,
+            List<Documents.Removal> removals,
+            DocumentAuthor author,
+            StorageBounds bounds)
+            implements DocumentCommand {}
 }

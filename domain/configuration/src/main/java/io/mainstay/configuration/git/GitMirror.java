@@ -130,9 +130,12 @@ public final class GitMirror implements GitSource, AutoCloseable {
         mirrored.entrySet().retainAll(groups.entrySet());
         if (!retained.equals(groups.keySet())) {
             DocumentAuthor author = new DocumentAuthor("git", settings.uri());
-for (List<Documents.Removal> label : removals(before, key -> !groups.containsKey(key.group())).stream().collect(Collectors.groupingBy(each -> each.key().group())).values()) {
-write(done -> documents.replace(List.of(), label, author, done));
-}
+            for (List<Documents.Removal> label :
+                    removals(before, key -> !groups.containsKey(key.group())).stream()
+                            .collect(Collectors.groupingBy(each -> each.key().group()))
+                            .values()) {
+                write(done -> documents.replace(List.of(), label, author, done));
+            }
             retained = Set.copyOf(groups.keySet());
         }
         List<String> failed = new ArrayList<>();
@@ -176,25 +179,37 @@ write(done -> documents.replace(List.of(), label, author, done));
                 changed.add(draft.withPrecondition(new Precondition.Revision(current.revision())));
             }
         }
-        Set<DocumentKey> present = drafts.stream().map(DocumentDraft::key).collect(Collectors.toSet());
-List<Documents.Removal> deleted = removals(before, key -> key.group().equals(group) && !present.contains(key));
-if (!changed.isEmpty() || !deleted.isEmpty()) {
-write(done -> documents.replace(changed, deleted, author, done));
-LOG.info("Published {} and removed {} documents of group {} from {}", changed.size(), deleted.size(), group, author.address());
-}
-}
+        Set<DocumentKey> present =
+                drafts.stream().map(DocumentDraft::key).collect(Collectors.toSet());
+        List<Documents.Removal> deleted =
+                removals(before, key -> key.group().equals(group) && !present.contains(key));
+        if (!changed.isEmpty() || !deleted.isEmpty()) {
+            write(done -> documents.replace(changed, deleted, author, done));
+            LOG.info(
+                    "Published {} and removed {} documents of group {} from {}",
+                    changed.size(),
+                    deleted.size(),
+                    group,
+                    author.address());
+        }
+    }
 
-private List<Documents.Removal> removals(DocumentReader before, Predicate<DocumentKey> isDeleted) {
-List<Documents.Removal> removals = new ArrayList<>();
-for (Document document : before.list(namespace())) {
-if (document.gray() == null && GitSource.isMirrored(document) && isDeleted.test(document.key())) {
-removals.add(new Documents.Removal(document.key(), new Precondition.Revision(document.revision())));
-}
-}
-return removals;
-}
+    private List<Documents.Removal> removals(
+            DocumentReader before, Predicate<DocumentKey> isDeleted) {
+        List<Documents.Removal> removals = new ArrayList<>();
+        for (Document document : before.list(namespace())) {
+            if (document.gray() == null
+                    && GitSource.isMirrored(document)
+                    && isDeleted.test(document.key())) {
+                removals.add(
+                        new Documents.Removal(
+                                document.key(), new Precondition.Revision(document.revision())));
+            }
+        }
+        return removals;
+    }
 
-private DocumentReader readCurrent() throws RetryException {
+    private DocumentReader readCurrent() throws RetryException {
         CompletableFuture<Optional<DocumentReader>> read = new CompletableFuture<>();
         documents.read(
                 Runnable::run,

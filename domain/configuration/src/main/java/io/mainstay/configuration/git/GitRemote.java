@@ -1,11 +1,9 @@
 package io.mainstay.configuration.git;
 
-import io.mainstay.configuration.api.GitSource;
-import java.util.stream.Collectors;
-import java.util.Objects;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.GitSource;
 
 import org.eclipse.jgit.internal.storage.dfs.DfsBlockCache;
 import org.eclipse.jgit.internal.storage.dfs.DfsBlockCacheConfig;
@@ -31,9 +29,11 @@ import java.net.URL;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Reads from the Git server. It downloads the latest commits without their history, and
 /// stores nothing on disk. All methods block.
@@ -54,7 +54,7 @@ final class GitRemote {
     /// @param ref the full name of a branch or tag
     /// @param id the commit, or an annotated tag
     /// @param tags those of its documents
-record Tip(String ref, String id, String tags) {}
+    record Tip(String ref, String id, String tags) {}
 
     private final GitSettings settings;
     private final OutboundPolicy policy;
@@ -83,8 +83,14 @@ record Tip(String ref, String id, String tags) {}
                                                         + "; see documents.git.default-label"));
         Map<String, Tip> groups = new LinkedHashMap<>();
         Tip defaultTip = Objects.requireNonNull(labels.get(defaultLabel));
-String otherBranches = USUAL_DEFAULTS.stream().filter(label -> labels.containsKey(label) && !label.equals(defaultLabel)).map(label -> "," + GitSource.tagForOtherThan(label)).collect(Collectors.joining());
-groups.put(DocumentKey.DEFAULT_GROUP, new Tip(defaultTip.ref, defaultTip.id, GitSource.TAG + otherBranches));
+        String otherBranches =
+                USUAL_DEFAULTS.stream()
+                        .filter(label -> labels.containsKey(label) && !label.equals(defaultLabel))
+                        .map(label -> "," + GitSource.tagForOtherThan(label))
+                        .collect(Collectors.joining());
+        groups.put(
+                DocumentKey.DEFAULT_GROUP,
+                new Tip(defaultTip.ref, defaultTip.id, GitSource.TAG + otherBranches));
         List<Pattern> patterns = settings.labels();
         labels.forEach(
                 (label, tip) -> {
@@ -118,7 +124,8 @@ groups.put(DocumentKey.DEFAULT_GROUP, new Tip(defaultTip.ref, defaultTip.id, Git
                                         new RefSpec("refs/tags/*:refs/tags/*")))) {
             for (Ref ref : connection.getRefs()) {
                 String label = Repository.shortenRefName(ref.getName());
-                Tip tip = new Tip(ref.getName(), ObjectId.toString(ref.getObjectId()), GitSource.TAG);
+                Tip tip =
+                        new Tip(ref.getName(), ObjectId.toString(ref.getObjectId()), GitSource.TAG);
                 if (ref.getName().startsWith(Constants.R_HEADS)) {
                     labels.put(label, tip);
                 } else if (ref.getName().startsWith(Constants.R_TAGS)

@@ -1,6 +1,5 @@
 package io.mainstay.configuration.git;
 
-import java.nio.charset.StandardCharsets;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
@@ -15,6 +14,7 @@ import org.eclipse.jgit.treewalk.TreeWalk;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,6 @@ import java.util.regex.Pattern;
 /// would start without its values. Other such files, such as images, are skipped.
 final class GitTreeReader {
 
-    
-
     /// A few Git objects can describe a tree of any size.
     private static final int MAX_ENTRIES = DocumentLimits.MAX_BATCH_DOCUMENTS;
 
@@ -37,12 +35,13 @@ final class GitTreeReader {
     private final String namespace;
     private final List<Pattern> searchPaths;
     private final String group;
-private final String tags;
+    private final String tags;
     private final TreeWalk files;
     private final Map<DocumentKey, DocumentDraft> drafts = new LinkedHashMap<>();
     private long totalBytes;
 
-    GitTreeReader(GitSettings settings, String group, String tags, TreeWalk files) { this.tags = tags;
+    GitTreeReader(GitSettings settings, String group, String tags, TreeWalk files) {
+        this.tags = tags;
         this.namespace = settings.namespace();
         this.searchPaths = settings.searchPaths();
         this.group = group;
@@ -72,12 +71,15 @@ private final String tags;
     }
 
     /// Whether a client could load the file by the name of its application, or import it.
-private boolean isConfiguration(String path) {
-String name = nameOf(path);
-return CONFIGURATION.matcher(name).find() && !name.contains(" ") && (!name.contains(":") || new DocumentKey(namespace, group, name).validate() == null);
-}
+    private boolean isConfiguration(String path) {
+        String name = nameOf(path);
+        return CONFIGURATION.matcher(name).find()
+                && !name.contains(" ")
+                && (!name.contains(":")
+                        || new DocumentKey(namespace, group, name).validate() == null);
+    }
 
-/// Adds the current file, or returns why it cannot be a document.
+    /// Adds the current file, or returns why it cannot be a document.
     private @Nullable String add(String path) throws IOException {
         DocumentKey key = new DocumentKey(namespace, group, nameOf(path));
         if (key.validate() instanceof String invalid) {
@@ -98,14 +100,15 @@ return CONFIGURATION.matcher(name).find() && !name.contains(" ") && (!name.conta
         if (totalBytes > DocumentLimits.MAX_BATCH_BYTES) {
             throw new IOException("the files exceed " + DocumentLimits.MAX_BATCH_BYTES + " bytes");
         }
-        byte[] bytes = objects.open(files.getObjectId(0)).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
-DocumentContent content = DocumentContent.wrap(bytes);
-if (!content.isUtf8() && path.endsWith(".properties")) {
-// The standard encoding of this format. A zero byte indicates UTF-16 instead.
-String text = new String(bytes, StandardCharsets.ISO_8859_1);
-content = text.indexOf(0) < 0 ? DocumentContent.of(text) : content;
-}
-if (!content.isUtf8()) {
+        byte[] bytes =
+                objects.open(files.getObjectId(0)).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
+        DocumentContent content = DocumentContent.wrap(bytes);
+        if (!content.isUtf8() && path.endsWith(".properties")) {
+            // The standard encoding of this format. A zero byte indicates UTF-16 instead.
+            String text = new String(bytes, StandardCharsets.ISO_8859_1);
+            content = text.indexOf(0) < 0 ? DocumentContent.of(text) : content;
+        }
+        if (!content.isUtf8()) {
             return "is not valid UTF-8";
         }
         drafts.put(

@@ -160,15 +160,26 @@ final class DocumentService implements Documents, NacosDefaultIdStore {
                 done);
     }
 
-    @Override public void replace(List<DocumentDraft> drafts, List<Documents.Removal> removals, DocumentAuthor author, Consumer<Result<DocumentWrite>> done) {
-if (removals.isEmpty()) {
-publishAll(drafts, false, author, done);
-} else {
-write(new DocumentCommand.Replace(drafts, removals, author, boundsFor(drafts.stream().map(DocumentDraft::key).toList())), done);
-}
-}
+    @Override
+    public void replace(
+            List<DocumentDraft> drafts,
+            List<Documents.Removal> removals,
+            DocumentAuthor author,
+            Consumer<Result<DocumentWrite>> done) {
+        if (removals.isEmpty()) {
+            publishAll(drafts, false, author, done);
+        } else {
+            write(
+                    new DocumentCommand.Replace(
+                            drafts,
+                            removals,
+                            author,
+                            boundsFor(drafts.stream().map(DocumentDraft::key).toList())),
+                    done);
+        }
+    }
 
-@Override
+    @Override
     public void remove(
             DocumentKey key,
             Precondition precondition,
@@ -274,7 +285,10 @@ write(new DocumentCommand.Replace(drafts, removals, author, boundsFor(drafts.str
             return;
         }
         // The other commands are small, and a bad release must be reversible on a full disk.
-        boolean mayUseDiskReserve = !(command instanceof Publish || command instanceof DocumentCommand.Replace || command instanceof PutTitle);
+        boolean mayUseDiskReserve =
+                !(command instanceof Publish
+                        || command instanceof DocumentCommand.Replace
+                        || command instanceof PutTitle);
         EncodedCommand encoded =
                 EncodedCommand.of(DocumentCommand.CODEC, command, mayUseDiskReserve);
         if (encoded.bytes().remaining() > writer.maxCommandBytes()) {

@@ -1,6 +1,5 @@
 package io.mainstay.configuration.service;
 
-import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentContent;
@@ -9,6 +8,7 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentMetadata;
 import io.mainstay.configuration.api.DocumentWrite;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.DocumentCommand;
@@ -37,8 +37,9 @@ final class DocumentValidator {
     static Result.@Nullable Rejected<DocumentWrite> check(DocumentCommand command) {
         return switch (command) {
             case Publish publish -> checkBatch(publish.drafts());
-            case DocumentCommand.Replace replace -> first(checkBatch(replace.drafts()), checkRemovals(replace));
-case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
+            case DocumentCommand.Replace replace ->
+                    first(checkBatch(replace.drafts()), checkRemovals(replace));
+            case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
             case Rollback rollback -> checkTarget(rollback.key(), "", rollback.precondition());
             case EndGray end -> checkTarget(end.key(), end.grayName(), Precondition.NONE);
             case PromoteGray promote ->
@@ -75,18 +76,23 @@ case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
         return null;
     }
 
-    private static Result.@Nullable Rejected<DocumentWrite> checkRemovals(DocumentCommand.Replace replace) {
-Set<DocumentKey> keys = new HashSet<>();
-replace.drafts().forEach(draft -> keys.add(draft.key()));
-for (Documents.Removal removal : replace.removals()) {
-Result.Rejected<DocumentWrite> rejected = keys.add(removal.key()) ? checkTarget(removal.key(), "", removal.precondition())
-: invalid("Document %s is in the batch twice".formatted(removal.key()));
-if (rejected != null) { return rejected; }
-}
-return null;
-}
+    private static Result.@Nullable Rejected<DocumentWrite> checkRemovals(
+            DocumentCommand.Replace replace) {
+        Set<DocumentKey> keys = new HashSet<>();
+        replace.drafts().forEach(draft -> keys.add(draft.key()));
+        for (Documents.Removal removal : replace.removals()) {
+            Result.Rejected<DocumentWrite> rejected =
+                    keys.add(removal.key())
+                            ? checkTarget(removal.key(), "", removal.precondition())
+                            : invalid("Document %s is in the batch twice".formatted(removal.key()));
+            if (rejected != null) {
+                return rejected;
+            }
+        }
+        return null;
+    }
 
-static Result.Rejected<DocumentWrite> batchTooLarge() {
+    static Result.Rejected<DocumentWrite> batchTooLarge() {
         return new Result.Rejected<>(
                 Result.Kind.LIMIT,
                 "Batch too large (allowed: %d documents, %d bytes); split it"

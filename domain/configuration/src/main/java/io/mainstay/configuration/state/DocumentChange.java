@@ -1,6 +1,5 @@
 package io.mainstay.configuration.state;
 
-import io.mainstay.configuration.api.Documents;
 import io.mainstay.access.api.Quota;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
@@ -11,6 +10,7 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.DocumentWrite.Effect;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.view.DocumentEntry;
@@ -30,7 +30,8 @@ import java.util.Set;
 record DocumentChange(
         DocumentTable table, long timeMs, DocumentAuthor author, StorageBounds bounds) {
 
-    Result<DocumentWrite> publish(List<DocumentDraft> drafts, boolean skipConflicts, List<Documents.Removal> removals) {
+    Result<DocumentWrite> publish(
+            List<DocumentDraft> drafts, boolean skipConflicts, List<Documents.Removal> removals) {
         List<DocumentDraft> writes = new ArrayList<>();
         List<Effect> effects = new ArrayList<>();
         long revision = 0;
@@ -48,19 +49,23 @@ record DocumentChange(
             revision = Math.max(revision, revisionOf(current));
         }
         List<Document> removed = new ArrayList<>();
-for (Documents.Removal removal : removals) {
-DocumentEntry entry = table.entry(removal.key());
-Document main = entry.inSlot(DocumentEntry.MAIN);
-if (!holds(removal.precondition(), main)) { return conflict(removal.key(), main); }
-removed.addAll(entry.current());
-effects.add(entry.exists() ? Effect.REMOVED : Effect.UNCHANGED);
-}
-String exceeded = checkLimits(writes, removed);
+        for (Documents.Removal removal : removals) {
+            DocumentEntry entry = table.entry(removal.key());
+            Document main = entry.inSlot(DocumentEntry.MAIN);
+            if (!holds(removal.precondition(), main)) {
+                return conflict(removal.key(), main);
+            }
+            removed.addAll(entry.current());
+            effects.add(entry.exists() ? Effect.REMOVED : Effect.UNCHANGED);
+        }
+        String exceeded = checkLimits(writes, removed);
         if (exceeded != null) {
             return new Result.Rejected<>(Result.Kind.LIMIT, exceeded);
         }
-        for (Document version : removed) { revision = writeRemoval(version); }
-for (DocumentDraft draft : writes) {
+        for (Document version : removed) {
+            revision = writeRemoval(version);
+        }
+        for (DocumentDraft draft : writes) {
             revision =
                     write(draft, replacedBy(draft) == null ? Operation.CREATE : Operation.UPDATE);
         }
@@ -159,10 +164,14 @@ for (DocumentDraft draft : writes) {
     }
 
     /// Returns an error message if the writes together exceed a limit.
-    private @Nullable String checkLimits(List<DocumentDraft> writes, List<Document> removed) { long growth = -removed.stream().mapToLong(DocumentSize::of).sum();
+    private @Nullable String checkLimits(List<DocumentDraft> writes, List<Document> removed) {
+        long growth = -removed.stream().mapToLong(DocumentSize::of).sum();
         Set<DocumentKey> newKeys = new HashSet<>();
         Map<String, Integer> newByNamespace = new HashMap<>();
-removed.stream().map(Document::key).distinct().forEach(key -> newByNamespace.merge(key.namespace(), -1, Integer::sum));
+        removed.stream()
+                .map(Document::key)
+                .distinct()
+                .forEach(key -> newByNamespace.merge(key.namespace(), -1, Integer::sum));
         Map<DocumentKey, Integer> newGrays = new HashMap<>();
         for (DocumentDraft draft : writes) {
             DocumentKey key = draft.key();

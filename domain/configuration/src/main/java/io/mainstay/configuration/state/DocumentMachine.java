@@ -1,6 +1,5 @@
 package io.mainstay.configuration.state;
 
-import java.util.List;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.NamespaceName;
@@ -25,6 +24,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
@@ -65,7 +65,13 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
                     case Publish(var drafts, var skipConflicts, var author, var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
                                     .publish(drafts, skipConflicts, List.of());
-case DocumentCommand.Replace(var drafts, var removals, var author, var bounds) -> new DocumentChange(table, timeMs, author, bounds).publish(drafts, false, removals);
+                    case DocumentCommand.Replace(
+                                    var drafts,
+                                    var removals,
+                                    var author,
+                                    var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .publish(drafts, false, removals);
                     case Remove(var key, var precondition, var author, var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
                                     .remove(key, precondition);

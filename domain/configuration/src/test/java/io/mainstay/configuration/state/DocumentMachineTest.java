@@ -1,6 +1,5 @@
 package io.mainstay.configuration.state;
 
-import io.mainstay.configuration.api.Documents;
 import static io.mainstay.configuration.state.RandomDocumentCommands.AUTHOR;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentMetadata;
 import io.mainstay.configuration.api.DocumentWrite;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.DocumentCommand;
@@ -122,20 +122,27 @@ class DocumentMachineTest {
         assertThat(history(A)).containsExactly("1");
     }
 
-    @Test void renameIsAtomicAndFitsAFullQuota() {
-bounds = new StorageBounds(DocumentSize.of(draft(A, "1")), 1 << 30, 100, Map.of("team", 1L));
-publish(draft(A, "1"));
-assertThat(renameToB(2)).isEqualTo(Result.Kind.CONFLICT);
-assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(A);
-renameToB(1);
-assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(B);
-}
+    @Test
+    void renameIsAtomicAndFitsAFullQuota() {
+        bounds =
+                new StorageBounds(DocumentSize.of(draft(A, "1")), 1 << 30, 100, Map.of("team", 1L));
+        publish(draft(A, "1"));
+        assertThat(renameToB(2)).isEqualTo(Result.Kind.CONFLICT);
+        assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(A);
+        renameToB(1);
+        assertThat(machine.view().list("team")).extracting(Document::key).containsExactly(B);
+    }
 
-private Object renameToB(long revision) {
-return run(new DocumentCommand.Replace(List.of(draft(B, "1")), List.of(new Documents.Removal(A, new Precondition.Revision(revision))), AUTHOR, bounds));
-}
+    private Object renameToB(long revision) {
+        return run(
+                new DocumentCommand.Replace(
+                        List.of(draft(B, "1")),
+                        List.of(new Documents.Removal(A, new Precondition.Revision(revision))),
+                        AUTHOR,
+                        bounds));
+    }
 
-@Test
+    @Test
     void aRemovedDocumentCanBeRestoredUntilItsNamespaceIsRemoved() {
         Rollback rollback = new Rollback(A, 1, Precondition.NONE, AUTHOR, bounds);
         publish(draft(A, "1"));

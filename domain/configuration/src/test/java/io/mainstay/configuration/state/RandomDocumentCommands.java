@@ -1,12 +1,12 @@
 package io.mainstay.configuration.state;
 
-import io.mainstay.configuration.api.Documents;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentMetadata;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.configuration.api.Precondition;
@@ -70,8 +70,15 @@ public final class RandomDocumentCommands {
                             random.nextBoolean(),
                             AUTHOR,
                             BOUNDS);
-            case 8 -> new DocumentCommand.Replace(List.of(draft(key, random)), List.of(new Documents.Removal(key((number + 2) % 6), precondition(random))), AUTHOR, BOUNDS);
-default -> new Publish(List.of(draft(key, random)), false, AUTHOR, BOUNDS);
+            case 8 ->
+                    new DocumentCommand.Replace(
+                            List.of(draft(key, random)),
+                            List.of(
+                                    new Documents.Removal(
+                                            key((number + 2) % 6), precondition(random))),
+                            AUTHOR,
+                            BOUNDS);
+            default -> new Publish(List.of(draft(key, random)), false, AUTHOR, BOUNDS);
         };
     }
 

@@ -37,7 +37,8 @@ public record ForwardAuthFilter(
         List<String> responseHeaders,
         String callerHeader,
         String rolesHeader,
-        boolean describesRequest, boolean relaysCookies,
+        boolean describesRequest,
+        boolean relaysCookies,
         long ttlMs,
         long timeoutMs,
         List<PathPattern> except)
@@ -47,7 +48,7 @@ public record ForwardAuthFilter(
     public sealed interface Decision {
         /// @param fields the service's values of `responseHeaders`; shared, so not to be modified
         /// @param cookies the values of `Set-Cookie` for this client
-record Admitted(HeaderFields fields, List<String> cookies) implements Decision {}
+        record Admitted(HeaderFields fields, List<String> cookies) implements Decision {}
 
         record Denied(DirectResponse response) implements Decision {}
     }
@@ -83,7 +84,8 @@ record Admitted(HeaderFields fields, List<String> cookies) implements Decision {
                         List.copyOf(copied),
                         args.text("callerHeader", ""),
                         args.text("rolesHeader", ""),
-                        args.flag("describeRequest", true), args.flag("relayCookies", false),
+                        args.flag("describeRequest", true),
+                        args.flag("relayCookies", false),
                         args.durationMs("ttl", 0, 0, 3_600_000),
                         args.durationMs("timeout", 5_000, 1, 60_000),
                         List.copyOf(except));
@@ -126,7 +128,7 @@ record Admitted(HeaderFields fields, List<String> cookies) implements Decision {
         return switch ((Decision) decision.join()) {
             case Decision.Denied(DirectResponse response) -> response;
             case Decision.Admitted(HeaderFields fields, List<String> cookies) -> {
-cookies.forEach(cookie -> context.extraResponseHeaders().add("Set-Cookie", cookie));
+                cookies.forEach(cookie -> context.extraResponseHeaders().add("Set-Cookie", cookie));
                 admit(context, fields);
                 yield null;
             }

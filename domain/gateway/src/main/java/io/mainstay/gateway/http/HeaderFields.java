@@ -233,18 +233,19 @@ public final class HeaderFields {
     }
 
     /// Also removes the names with `_` for `-` or the reverse, which CGI, WSGI and PHP read as the same header.
-public void removeWithAliases(String name) {
-int kept = 0;
-for (int i = 0; i < count; i++) {
-String other = name(i);
-if (other.length() != name.length() || !other.replace('_', '-').equalsIgnoreCase(name.replace('_', '-'))) {
-System.arraycopy(positions, i * STRIDE, positions, kept++ * STRIDE, STRIDE);
-}
-}
-count = kept;
-}
+    public void removeWithAliases(String name) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            String other = name(i);
+            if (other.length() != name.length()
+                    || !other.replace('_', '-').equalsIgnoreCase(name.replace('_', '-'))) {
+                System.arraycopy(positions, i * STRIDE, positions, kept++ * STRIDE, STRIDE);
+            }
+        }
+        count = kept;
+    }
 
-public void forEach(BiConsumer<String, String> field) {
+    public void forEach(BiConsumer<String, String> field) {
         for (int i = 0; i < count; i++) {
             field.accept(name(i), value(i));
         }
@@ -287,7 +288,8 @@ public void forEach(BiConsumer<String, String> field) {
     /// Returns whether custom logic may set or remove a header. It may not change those that address
     /// or frame a message, or the receiver would find another end of it than the gateway.
     public static boolean isEditable(String name) {
-        return isValidName(name) && !RESERVED.contains(name.toLowerCase(Locale.ROOT).replace('_', '-'));
+        return isValidName(name)
+                && !RESERVED.contains(name.toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
     public static boolean isTokenChar(int c) {

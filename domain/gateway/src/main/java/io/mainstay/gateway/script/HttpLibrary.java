@@ -118,7 +118,8 @@ final class HttpLibrary {
     private static Object removeHeader(LuaArguments args, HeaderFields fields) {
         checkName(args, args.string(1));
         args.budget().step(fields.size());
-args.budget().scan(fields.wireBytes()); fields.removeWithAliases(args.string(1));
+        args.budget().scan(fields.wireBytes());
+        fields.removeWithAliases(args.string(1));
         return LuaValues.NONE;
     }
 

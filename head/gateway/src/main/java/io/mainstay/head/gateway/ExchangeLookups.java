@@ -47,7 +47,8 @@ record ExchangeLookups(
 
     @Override
     public MemoryPool memory() {
-        return resources.lookups().memory().partOf("scripts"); }
+        return resources.lookups().memory().partOf("scripts");
+    }
 
     @Override
     public CompletableFuture<byte @Nullable []> body(int maxBytes) {
@@ -110,33 +111,42 @@ record ExchangeLookups(
                         .thenAccept(
                                 reply -> {
                                     memory().release(bytes);
-                                    deliver(reply instanceof Reply.Array all ? all.items().getFirst() : reply, script, result);
+                                    deliver(
+                                            reply instanceof Reply.Array all
+                                                    ? all.items().getFirst()
+                                                    : reply,
+                                            script,
+                                            result);
                                     timer.cancel(false);
                                 });
         return result;
     }
 
-/// Counts a reply until the script has resumed with it. The reads of many requests complete before the first
-/// of them resumes. Any thread.
-private void deliver(Reply reply, GatewayScript script, CompletableFuture<Reply> result) {
-long bytes = sizeOf(reply);
-if (bytes > script.maxBytes()) {
-result.complete(new Reply.Failure("ERR the reply has %d bytes, above the script's max-memory".formatted(bytes)));
-} else if (bytes <= PENDING_READ_BYTES) {
-result.complete(reply);
-} else if (memory().tryAdd(bytes, 0)) {
-result.complete(reply);
-var _ = client.schedule(0, () -> memory().release(bytes));
-} else {
-result.complete(NO_MEMORY);
-}
-}
+    /// Counts a reply until the script has resumed with it. The reads of many requests complete before the first
+    /// of them resumes. Any thread.
+    private void deliver(Reply reply, GatewayScript script, CompletableFuture<Reply> result) {
+        long bytes = sizeOf(reply);
+        if (bytes > script.maxBytes()) {
+            result.complete(
+                    new Reply.Failure(
+                            "ERR the reply has %d bytes, above the script's max-memory"
+                                    .formatted(bytes)));
+        } else if (bytes <= PENDING_READ_BYTES) {
+            result.complete(reply);
+        } else if (memory().tryAdd(bytes, 0)) {
+            result.complete(reply);
+            var _ = client.schedule(0, () -> memory().release(bytes));
+        } else {
+            result.complete(NO_MEMORY);
+        }
+    }
 
-private static long sizeOf(Reply reply) {
-return switch (reply) {
-case Reply.Bulk(byte[] bytes) -> bytes.length;
-case Reply.Array(List<Reply> items) -> items.stream().mapToLong(ExchangeLookups::sizeOf).sum();
-default -> 0;
-};
-}
+    private static long sizeOf(Reply reply) {
+        return switch (reply) {
+            case Reply.Bulk(byte[] bytes) -> bytes.length;
+            case Reply.Array(List<Reply> items) ->
+                    items.stream().mapToLong(ExchangeLookups::sizeOf).sum();
+            default -> 0;
+        };
+    }
 }

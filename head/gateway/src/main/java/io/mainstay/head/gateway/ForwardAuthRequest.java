@@ -1,8 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.common.memory.MemoryPool;
-import java.util.Objects;
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.ForwardAuthFilter;
 import io.mainstay.gateway.filter.ForwardAuthFilter.Decision;
@@ -16,6 +15,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,9 +28,9 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
     private static final int MAX_BODY_BYTES = 16 << 10;
 
     /// Parts are never removed, so services are hashed to this many.
-private static final int MAX_POOL_PARTS = 251;
+    private static final int MAX_POOL_PARTS = 251;
 
-private static final List<String> DENIAL_HEADERS =
+    private static final List<String> DENIAL_HEADERS =
             List.of(
                     "Cache-Control",
                     "Content-Encoding",
@@ -106,10 +106,19 @@ private static final List<String> DENIAL_HEADERS =
 
     private void send(GatewayRequest subrequest) {
         long bytes = (long) MAX_BODY_BYTES + subrequest.fields().wireBytes();
-        // Each service has its own part, so that a hung one leaves room for the others and for scripts.
-MemoryPool pool = exchange.resources().lookups().memory();
-MemoryPool part = pool.partOf("auth-" + Math.floorMod(Objects.hash(filter.namespace(), filter.uri().host(), filter.uri().port()), MAX_POOL_PARTS));
-if (pool.isOverdrawn() || !part.tryAdd(bytes, 0)) {
+        // Each service has its own part, so that a hung one leaves room for the others and for
+        // scripts.
+        MemoryPool pool = exchange.resources().lookups().memory();
+        MemoryPool part =
+                pool.partOf(
+                        "auth-"
+                                + Math.floorMod(
+                                        Objects.hash(
+                                                filter.namespace(),
+                                                filter.uri().host(),
+                                                filter.uri().port()),
+                                        MAX_POOL_PARTS));
+        if (pool.isOverdrawn() || !part.tryAdd(bytes, 0)) {
             fail("was not called: the pool gateway-filters is full");
             return;
         }
@@ -169,18 +178,20 @@ if (pool.isOverdrawn() || !part.tryAdd(bytes, 0)) {
     public void onComplete(HeaderFields trailers) {
         ResponseHead response = Check.present(head, "A response has no head");
         if (response.status() / 100 != 2) {
-HeaderFields relayed = copy(response.fields(), DENIAL_HEADERS);
-if (body.isTooLong()) { relayed.remove("content-encoding"); }
+            HeaderFields relayed = copy(response.fields(), DENIAL_HEADERS);
+            if (body.isTooLong()) {
+                relayed.remove("content-encoding");
+            }
             decision.complete(
                     new Decision.Denied(
-                            new DirectResponse(
-                                    response.status(), relayed,
-                                    body.bytes())));
+                            new DirectResponse(response.status(), relayed, body.bytes())));
             return;
         }
         HeaderFields identity = copy(response.fields(), filter.responseHeaders());
-        List<String> cookies = filter.relaysCookies() ? response.fields().all("set-cookie") : List.of();
-long ttlMs = ttlMs(response.fields()); if (ttlMs > 0 && cookies.isEmpty()) {
+        List<String> cookies =
+                filter.relaysCookies() ? response.fields().all("set-cookie") : List.of();
+        long ttlMs = ttlMs(response.fields());
+        if (ttlMs > 0 && cookies.isEmpty()) {
             exchange.resources()
                     .lookups()
                     .authCache()

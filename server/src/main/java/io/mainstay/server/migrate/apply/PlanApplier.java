@@ -76,10 +76,17 @@ public final class PlanApplier {
             setRedisEviction();
         }
         if (!plan.redisEvents().isEmpty()) {
-Object response = client.post("/redis/notifications?namespace=default", Map.of("classes", plan.redisEvents()));
-report(Boolean.TRUE.equals(CliJson.member(response, "changed")) ? Effect.UPDATED : Effect.UNCHANGED, "Redis notify-keyspace-events " + plan.redisEvents());
-}
-plan.routes().forEach(this::importRoutes);
+            Object response =
+                    client.post(
+                            "/redis/notifications?namespace=default",
+                            Map.of("classes", plan.redisEvents()));
+            report(
+                    Boolean.TRUE.equals(CliJson.member(response, "changed"))
+                            ? Effect.UPDATED
+                            : Effect.UNCHANGED,
+                    "Redis notify-keyspace-events " + plan.redisEvents());
+        }
+        plan.routes().forEach(this::importRoutes);
     }
 
     private void createNamespace(PlannedNamespace namespace) {

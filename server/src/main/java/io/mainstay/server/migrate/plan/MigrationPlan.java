@@ -26,7 +26,8 @@ public record MigrationPlan(
         List<String> vhosts,
         List<String> definitions,
         long redisMaxBytes,
-        String redisEviction, String redisEvents,
+        String redisEviction,
+        String redisEvents,
         List<PlannedDocument> documents,
         List<PlannedRoutes> routes) {
     public static final int VERSION = 1;

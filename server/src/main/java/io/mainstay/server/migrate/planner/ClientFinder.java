@@ -128,9 +128,10 @@ final class ClientFinder {
                 application.value(prefix + ".password"));
         if (application.has(prefix + ".sentinel")) {
             manual("Point the Sentinel nodes of these applications to port 26379 of Mainstay");
-if (application.value(prefix + ".sentinel.password").isEmpty()) {
-manual("On a node with users, set redis-sentinel.anonymous=true, or give a Sentinel password to");
-}
+            if (application.value(prefix + ".sentinel.password").isEmpty()) {
+                manual(
+                        "On a node with users, set redis-sentinel.anonymous=true, or give a Sentinel password to");
+            }
         }
         if (!application.value(prefix + ".database").matches("\\d?|1[0-5]")) {
             manual("Select a Redis database from 0 to 15 in");

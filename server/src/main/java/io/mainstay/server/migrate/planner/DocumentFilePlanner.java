@@ -183,11 +183,14 @@ final class DocumentFilePlanner {
     }
 
     /// Whether the file's directory is named after a group, as every directory of an unpacked export is.
-private boolean isGroupName(Path file) {
-Path directory = ProjectFiles.directoryOf(file);
-return directory.toString().endsWith("_GROUP") || files.contains(directory.resolveSibling(".metadata.yml")) || files.contains(directory.resolveSibling(".meta.yml"))
-|| (directory.getNameCount() > files.root().getNameCount() + 1 && Files.isDirectory(directory.resolveSibling(DocumentKey.DEFAULT_GROUP)));
-}
+    private boolean isGroupName(Path file) {
+        Path directory = ProjectFiles.directoryOf(file);
+        return directory.toString().endsWith("_GROUP")
+                || files.contains(directory.resolveSibling(".metadata.yml"))
+                || files.contains(directory.resolveSibling(".meta.yml"))
+                || (directory.getNameCount() > files.root().getNameCount() + 1
+                        && Files.isDirectory(directory.resolveSibling(DocumentKey.DEFAULT_GROUP)));
+    }
 
     /// Files for Kubernetes and Compose are often named after an application too.
     private boolean isManifest(Path file) {

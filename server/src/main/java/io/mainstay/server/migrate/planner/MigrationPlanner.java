@@ -133,8 +133,11 @@ public final class MigrationPlanner {
         List<MiddlewareClient> clients = new ArrayList<>();
         applications.forEach(application -> clients.addAll(ClientFinder.find(application, draft)));
         List<MiddlewareClient> configured = List.copyOf(clients);
-applications.forEach(application -> clients.addAll(StarterClientFinder.find(application, builds, configured, draft)));
-for (MiddlewareClient client : clients) {
+        applications.forEach(
+                application ->
+                        clients.addAll(
+                                StarterClientFinder.find(application, builds, configured, draft)));
+        for (MiddlewareClient client : clients) {
             draft.replaced.add(client.server());
             draft.logins.addClient(client);
             if (!client.server().hasVhosts()) {

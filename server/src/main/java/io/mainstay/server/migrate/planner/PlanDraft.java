@@ -52,7 +52,7 @@ final class PlanDraft {
 
     long redisMaxBytes;
     String redisEviction = "";
-String redisEvents = "";
+    String redisEvents = "";
 
     private record Claim(Object value, String source) {}
 
@@ -148,9 +148,12 @@ String redisEvents = "";
                                         MAX_DOCUMENT_BYTES));
             }
             addNamespace(key.namespace());
-if (!document.metadata().encryptedDataKey().isEmpty()) {
-report.add(Section.MANUAL, "These documents stay encrypted, so their clients need Nacos's encryption plugin", key.name());
-}
+            if (!document.metadata().encryptedDataKey().isEmpty()) {
+                report.add(
+                        Section.MANUAL,
+                        "These documents stay encrypted, so their clients need Nacos's encryption plugin",
+                        key.name());
+            }
             report.add(
                     Section.MOVES,
                     "Documents of %s, to %s/%s".formatted(source, key.namespace(), key.group()),
@@ -199,7 +202,9 @@ report.add(Section.MANUAL, "These documents stay encrypted, so their clients nee
                 logins.vhosts(),
                 definitions,
                 redisMaxBytes,
-                redisEviction, redisEvents, List.copyOf(documents.values()),
+                redisEviction,
+                redisEvents,
+                List.copyOf(documents.values()),
                 routes);
     }
 }

@@ -1,7 +1,5 @@
 package io.mainstay.server.migrate.planner;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.TextTable;
 import io.mainstay.configuration.properties.PropertyEntry;
@@ -18,7 +16,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Plans the routes of a Spring Cloud Gateway or Zuul application.
@@ -175,20 +175,29 @@ final class RoutePlanner {
     }
 
     /// The profiles are selected, and the imports are part of the file. The settings of clients have passwords, and do not affect routes.
-private static boolean isOmitted(String key, Set<String> referenced) {
-return key.matches("spring\\.(profiles|config\\.import|config\\.activate).*")
-|| (key.matches("spring\\.(data|datasource|redis|rabbitmq|kafka|mail|cloud\\.(nacos|config))\\..*") && !referenced.contains(key));
-}
+    private static boolean isOmitted(String key, Set<String> referenced) {
+        return key.matches("spring\\.(profiles|config\\.import|config\\.activate).*")
+                || (key.matches(
+                                "spring\\.(data|datasource|redis|rabbitmq|kafka|mail|cloud\\.(nacos|config))\\..*")
+                        && !referenced.contains(key));
+    }
 
-private String writeRouteFile() {
-Set<String> referenced = gateway.environment().activeDocuments().stream().flatMap(List::stream).flatMap(entry -> PLACEHOLDER.matcher(entry.rawValue()).results()).map(match -> SpringEnvironment.normalize(match.group(1))).collect(Collectors.toSet());
+    private String writeRouteFile() {
+        Set<String> referenced =
+                gateway.environment().activeDocuments().stream()
+                        .flatMap(List::stream)
+                        .flatMap(entry -> PLACEHOLDER.matcher(entry.rawValue()).results())
+                        .map(match -> SpringEnvironment.normalize(match.group(1)))
+                        .collect(Collectors.toSet());
         for (List<PropertyEntry> document : gateway.environment().activeDocuments()) {
             String origin = gateway.originOf(document);
             append("--- # " + TextTable.printableMessage(origin), origin);
             Map<String, PropertyEntry> distinct = new LinkedHashMap<>();
             document.forEach(entry -> distinct.put(entry.key(), entry));
-            distinct.keySet().removeIf(key -> isOmitted(SpringEnvironment.normalize(key), referenced));
-YamlListWriter.write(List.copyOf(distinct.values())).forEach(line -> append(line.text(), origin + ":" + line.sourceLine()));
+            distinct.keySet()
+                    .removeIf(key -> isOmitted(SpringEnvironment.normalize(key), referenced));
+            YamlListWriter.write(List.copyOf(distinct.values()))
+                    .forEach(line -> append(line.text(), origin + ":" + line.sourceLine()));
         }
         List<String> names =
                 PLACEHOLDER

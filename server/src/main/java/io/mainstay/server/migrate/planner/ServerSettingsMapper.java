@@ -1,8 +1,8 @@
 package io.mainstay.server.migrate.planner;
 
-import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.server.migrate.planner.ServerSettingsCollector.ServerSetting;
 import io.mainstay.server.migrate.project.ComposeVariables;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
@@ -137,11 +137,12 @@ final class ServerSettingsMapper {
         if (take("notifykeyspaceevents") instanceof ServerSetting events
                 && !events.value().isEmpty()) {
             if (NotifyFlags.parse(events.value()) < 0) {
-draft.notMoved(events.source(), events.name() + " (unsupported event class)");
-} else {
-draft.redisEvents = NotifyFlags.format(NotifyFlags.parse(draft.redisEvents + events.value()));
-draft.moved(events.source(), events.name());
-}
+                draft.notMoved(events.source(), events.name() + " (unsupported event class)");
+            } else {
+                draft.redisEvents =
+                        NotifyFlags.format(NotifyFlags.parse(draft.redisEvents + events.value()));
+                draft.moved(events.source(), events.name());
+            }
         }
         for (String name : List.of("appendonly", "appendfsync", "save")) {
             if (remaining.remove(name) instanceof ServerSetting setting) {

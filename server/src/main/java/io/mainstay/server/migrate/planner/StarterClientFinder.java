@@ -1,39 +1,83 @@
 package io.mainstay.server.migrate.planner;
 
-import io.mainstay.server.migrate.project.MigrationReport;
 import io.mainstay.common.NamespaceName;
-import io.mainstay.server.migrate.project.SpringApplication;
 import io.mainstay.server.migrate.project.BuildModules;
+import io.mainstay.server.migrate.project.MigrationReport;
+import io.mainstay.server.migrate.project.SpringApplication;
+
 import java.util.ArrayList;
 import java.util.List;
+
 /// Finds the servers that an application uses without any property: a starter alone connects to its default address.
 final class StarterClientFinder {
-/// @param prefix of the properties with which an application configures or disables the client
-private record Starter(Middleware server, String artifactRegex, String prefix) {}
+    /// @param prefix of the properties with which an application configures or disables the client
+    private record Starter(Middleware server, String artifactRegex, String prefix) {}
 
-private static final List<Starter> STARTERS = List.of(
-new Starter(Middleware.NACOS, "spring-cloud-starter-alibaba-nacos-discovery", "spring.cloud.nacos"),
-new Starter(Middleware.EUREKA, "spring-cloud-starter-netflix-eureka-client", "eureka.client"),
-new Starter(Middleware.REDIS, "spring-boot-starter-data-redis(-reactive)?", "spring.data.redis"),
-new Starter(Middleware.RABBITMQ, "spring-(boot-starter-amqp|cloud-starter-(bus-amqp|stream-rabbit))", "spring.rabbitmq"),
-new Starter(Middleware.KAFKA, "spring-(boot-starter-|cloud-starter-(bus|stream)-)?kafka", "spring.kafka"),
-new Starter(Middleware.ZOOKEEPER, "spring-cloud-starter-zookeeper.*", "spring.cloud.zookeeper"));
+    private static final List<Starter> STARTERS =
+            List.of(
+                    new Starter(
+                            Middleware.NACOS,
+                            "spring-cloud-starter-alibaba-nacos-discovery",
+                            "spring.cloud.nacos"),
+                    new Starter(
+                            Middleware.EUREKA,
+                            "spring-cloud-starter-netflix-eureka-client",
+                            "eureka.client"),
+                    new Starter(
+                            Middleware.REDIS,
+                            "spring-boot-starter-data-redis(-reactive)?",
+                            "spring.data.redis"),
+                    new Starter(
+                            Middleware.RABBITMQ,
+                            "spring-(boot-starter-amqp|cloud-starter-(bus-amqp|stream-rabbit))",
+                            "spring.rabbitmq"),
+                    new Starter(
+                            Middleware.KAFKA,
+                            "spring-(boot-starter-|cloud-starter-(bus|stream)-)?kafka",
+                            "spring.kafka"),
+                    new Starter(
+                            Middleware.ZOOKEEPER,
+                            "spring-cloud-starter-zookeeper.*",
+                            "spring.cloud.zookeeper"));
 
-private StarterClientFinder() {}
+    private StarterClientFinder() {}
 
-/// @param configured the clients of all applications. Beside those, an unconfigured starter is usually unused
-static List<MiddlewareClient> find(SpringApplication application, BuildModules builds, List<MiddlewareClient> configured, PlanDraft draft) {
-List<String> artifacts = builds.closure(application.module()).stream().flatMap(module -> builds.dependencies(module).stream()).toList();
-List<MiddlewareClient> clients = new ArrayList<>();
-for (Starter starter : STARTERS) {
-Middleware server = starter.server();
-if (application.has(starter.prefix()) || artifacts.stream().noneMatch(id -> id.matches(starter.artifactRegex())) || configured.stream().anyMatch(client -> client.server() == server)) { continue; }
-if (application.unreadSources().isEmpty()) {
-clients.add(new MiddlewareClient(server, application.name(), "localhost", server.defaultPort, "", "", server.hasVhosts() ? "/" : NamespaceName.DEFAULT));
-} else {
-draft.report.add(MigrationReport.Section.MANUAL, "Check the address and login of %s, which are in no file that was read, for".formatted(server.title), application.name());
-}
-}
-return clients;
-}
+    /// @param configured the clients of all applications. Beside those, an unconfigured starter is usually unused
+    static List<MiddlewareClient> find(
+            SpringApplication application,
+            BuildModules builds,
+            List<MiddlewareClient> configured,
+            PlanDraft draft) {
+        List<String> artifacts =
+                builds.closure(application.module()).stream()
+                        .flatMap(module -> builds.dependencies(module).stream())
+                        .toList();
+        List<MiddlewareClient> clients = new ArrayList<>();
+        for (Starter starter : STARTERS) {
+            Middleware server = starter.server();
+            if (application.has(starter.prefix())
+                    || artifacts.stream().noneMatch(id -> id.matches(starter.artifactRegex()))
+                    || configured.stream().anyMatch(client -> client.server() == server)) {
+                continue;
+            }
+            if (application.unreadSources().isEmpty()) {
+                clients.add(
+                        new MiddlewareClient(
+                                server,
+                                application.name(),
+                                "localhost",
+                                server.defaultPort,
+                                "",
+                                "",
+                                server.hasVhosts() ? "/" : NamespaceName.DEFAULT));
+            } else {
+                draft.report.add(
+                        MigrationReport.Section.MANUAL,
+                        "Check the address and login of %s, which are in no file that was read, for"
+                                .formatted(server.title),
+                        application.name());
+            }
+        }
+        return clients;
+    }
 }

@@ -1,6 +1,5 @@
 package io.mainstay.server.migrate.project;
 
-import java.util.regex.Pattern;
 import io.mainstay.cli.CliJson;
 import io.mainstay.configuration.properties.PropertyFileException;
 import io.mainstay.configuration.properties.YamlFlattener;
@@ -13,14 +12,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// The services of Compose files that run together.
 public record ComposeProject(List<Path> files, List<ComposeService> services) {
     public static final ComposeProject NONE = new ComposeProject(List.of(), List.of());
 
-    private static final Pattern MERGE_TAG = Pattern.compile("(?m)^[^#\\n]*: +!(reset|override)\\b");
+    private static final Pattern MERGE_TAG =
+            Pattern.compile("(?m)^[^#\\n]*: +!(reset|override)\\b");
 
-/// @param overrides variables that replace those of `.env`
+    /// @param overrides variables that replace those of `.env`
     public static ComposeProject read(
             ProjectFiles project,
             List<Path> files,
@@ -36,9 +37,12 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
         Map<String, ComposeService> services = new TreeMap<>();
         for (Path file : files) {
             Object root = load(project, file, variables);
-if (!services.isEmpty() && MERGE_TAG.matcher(project.text(file)).find()) {
-throw project.invalid(file, 0, "!reset and !override are not supported; pass the output of 'docker compose config' with --compose");
-}
+            if (!services.isEmpty() && MERGE_TAG.matcher(project.text(file)).find()) {
+                throw project.invalid(
+                        file,
+                        0,
+                        "!reset and !override are not supported; pass the output of 'docker compose config' with --compose");
+            }
             if (CliJson.member(root, "include") != null) {
                 report.add(
                         Section.NOT_MOVED,

@@ -1,6 +1,5 @@
 package io.mainstay.server.migrate.project;
 
-import java.util.stream.Stream;
 import com.alibaba.druid.sql.ast.SQLExpr;
 import com.alibaba.druid.sql.ast.SQLStatement;
 import com.alibaba.druid.sql.ast.expr.SQLBinaryOpExpr;
@@ -36,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the documents and namespaces in a MySQL dump of Nacos's database.
 ///
@@ -48,11 +48,13 @@ public final class NacosDump {
     private static final Pattern DOCUMENT_INSERT =
             Pattern.compile(
                     "(?i)\\b(?:into|insert|replace)[\\s`\"]++(?:[\\w-]++[`\"]?\\.[`\"]?)?config_info\\b");
-    
-/// The rows of PostgreSQL, Oracle and SQL Server, whose strings have other escapes.
-private static final Pattern OTHER_DIALECT = Pattern.compile("(?im)^(?:copy \\S{0,99}|insert into (?:public\\.|\\S{0,99}[\"\\[]))\\bconfig_info\\b");
 
-private static final Pattern HEAD =
+    /// The rows of PostgreSQL, Oracle and SQL Server, whose strings have other escapes.
+    private static final Pattern OTHER_DIALECT =
+            Pattern.compile(
+                    "(?im)^(?:copy \\S{0,99}|insert into (?:public\\.|\\S{0,99}[\"\\[]))\\bconfig_info\\b");
+
+    private static final Pattern HEAD =
             Pattern.compile(
                     "(insert|replace|update|delete|truncate|drop table|create table) (?:(?:ignore|delayed|low_priority|into|from|table|if|not|exists) )*(?:\\S+ \\. )?(\\S+) .*",
                     Pattern.DOTALL);
@@ -67,7 +69,7 @@ private static final Pattern HEAD =
     private final List<Map<String, String>> namespaces = new ArrayList<>();
     private final Set<String> otherTables = new TreeSet<>();
     private final Map<List<String>, Map<String, String>> byKey = new HashMap<>();
-private String sql = "";
+    private String sql = "";
     private long replacedChars;
 
     /// The position of the current statement.
@@ -82,10 +84,13 @@ private String sql = "";
     public static @Nullable NacosDump read(ProjectFiles files, Path file) {
         byte[] bytes = files.bytes(file, MAX_BYTES);
         String text = files.decode(file, bytes, true);
-if (OTHER_DIALECT.matcher(text).find()) {
-throw files.invalid(file, 0, "this dump of Nacos is not for MySQL: export the documents in Nacos's console instead, and leave the file out with --exclude");
-}
-if (!DOCUMENT_INSERT.matcher(text).find()) {
+        if (OTHER_DIALECT.matcher(text).find()) {
+            throw files.invalid(
+                    file,
+                    0,
+                    "this dump of Nacos is not for MySQL: export the documents in Nacos's console instead, and leave the file out with --exclude");
+        }
+        if (!DOCUMENT_INSERT.matcher(text).find()) {
             return null;
         }
         NacosDump dump = new NacosDump(files, file);
@@ -198,7 +203,9 @@ if (!DOCUMENT_INSERT.matcher(text).find()) {
     private void addRows(
             String table,
             List<SQLExpr> named,
-            List<SQLInsertStatement.ValuesClause> tuples, List<Map<String, String>> rows, boolean replaces) {
+            List<SQLInsertStatement.ValuesClause> tuples,
+            List<Map<String, String>> rows,
+            boolean replaces) {
         List<String> names =
                 named.isEmpty()
                         ? columns.get(table)
@@ -221,21 +228,23 @@ if (!DOCUMENT_INSERT.matcher(text).find()) {
                 assign(row, names.get(i), values.get(i));
             }
             Map<String, String> earlier = byKey.get(keyOf(row));
-if (replaces && earlier != null && keyOf(earlier).equals(keyOf(row))) {
-earlier.clear();
-earlier.putAll(row);
-} else {
-byKey.put(keyOf(row), row);
-rows.add(row);
-}
+            if (replaces && earlier != null && keyOf(earlier).equals(keyOf(row))) {
+                earlier.clear();
+                earlier.putAll(row);
+            } else {
+                byKey.put(keyOf(row), row);
+                rows.add(row);
+            }
         }
     }
 
     private static List<String> keyOf(Map<String, String> row) {
-return Stream.of("tenant_id", "group_id", "data_id").map(column -> row.getOrDefault(column, "")).toList();
-}
+        return Stream.of("tenant_id", "group_id", "data_id")
+                .map(column -> row.getOrDefault(column, ""))
+                .toList();
+    }
 
-/// Maintained dumps patch their documents with `UPDATE` and `REPLACE()`.
+    /// Maintained dumps patch their documents with `UPDATE` and `REPLACE()`.
     private void update(SQLUpdateStatement update, List<Map<String, String>> rows) {
         if (update.getLimit() != null) {
             throw unsupported("LIMIT");

@@ -1,12 +1,12 @@
 package io.mainstay.head.config.spring;
 
-import io.mainstay.configuration.api.GitSource;
 import io.mainstay.access.api.Principal;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.config.ConfigCall;
 import io.mainstay.head.config.ConfigRequestException;
 import io.mainstay.head.config.ConfigResponse;
@@ -45,7 +45,7 @@ final class SpringConfigCalls {
 
     private boolean hasSkippedOtherBranch;
 
-record EnvironmentJson(
+    record EnvironmentJson(
             String name,
             List<String> profiles,
             @Nullable String label,
@@ -138,7 +138,8 @@ record EnvironmentJson(
         // A client tries its next label after a 404.
         if (revisions.isEmpty()
                 && (!reader.isCurrent()
-                        || hasSkippedOtherBranch || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
+                        || hasSkippedOtherBranch
+                        || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
             throw ConfigRequestException.notFound(
                     reader,
                     "No documents for application '%s' in group '%s'"
@@ -182,13 +183,17 @@ record EnvironmentJson(
         budget.charge(name.length());
         Document document = reader.resolve(new DocumentKey(namespace, label, name), client);
         if (document == null && DEFAULT_LABELS.contains(label)) {
-document = reader.resolve(new DocumentKey(namespace, DocumentKey.DEFAULT_GROUP, name), client);
-if (document != null && GitSource.isFromOtherBranch(document, label)) {
-hasSkippedOtherBranch = true;
-return null;
-}
-}
-if (document == null) { return null; }
+            document =
+                    reader.resolve(
+                            new DocumentKey(namespace, DocumentKey.DEFAULT_GROUP, name), client);
+            if (document != null && GitSource.isFromOtherBranch(document, label)) {
+                hasSkippedOtherBranch = true;
+                return null;
+            }
+        }
+        if (document == null) {
+            return null;
+        }
         revisions.add(document.revision());
         return document.content();
     }

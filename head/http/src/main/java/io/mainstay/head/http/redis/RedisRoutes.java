@@ -48,7 +48,13 @@ public final class RedisRoutes {
                         "/memory",
                         Action.OPERATE,
                         EmptyJson.class,
-                        RedisSettingCalls::setMemoryLimit), route(HttpMethod.POST, "/notifications", Action.OPERATE, RedisEventsCall.EventsJson.class, RedisEventsCall::run),
+                        RedisSettingCalls::setMemoryLimit),
+                route(
+                        HttpMethod.POST,
+                        "/notifications",
+                        Action.OPERATE,
+                        RedisEventsCall.EventsJson.class,
+                        RedisEventsCall::run),
                 route(
                         HttpMethod.GET,
                         "/shards",
