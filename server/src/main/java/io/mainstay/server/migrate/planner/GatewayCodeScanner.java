@@ -51,7 +51,8 @@ final class GatewayCodeScanner {
                 String text = files.text(source);
                 if (FILTER.matcher(text).find()) {
                     code.obstacles().add(String.valueOf(source.getFileName()));
-                } else if (CONTROLLER.matcher(text).find()) {
+                }
+if (CONTROLLER.matcher(text).find()) {
                     code.controllers().add(String.valueOf(source.getFileName()));
                 }
             }

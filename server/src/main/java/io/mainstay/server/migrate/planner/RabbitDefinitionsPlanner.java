@@ -1,5 +1,9 @@
 package io.mainstay.server.migrate.planner;
 
+import io.mainstay.server.migrate.project.ProjectFiles;
+import org.jspecify.annotations.Nullable;
+import io.mainstay.cli.CliException;
+import tools.jackson.core.JacksonException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 
@@ -11,12 +15,20 @@ import java.util.stream.Stream;
 final class RabbitDefinitionsPlanner {
     private RabbitDefinitionsPlanner() {}
 
-    static void plan(PlanDraft draft, Path file) {
+    private static @Nullable Object parse(ProjectFiles files, Path file) {
+String text = files.text(file);
+try {
+return CliJson.parse(text);
+} catch (CliException invalid) {
+throw files.invalid(file, invalid.getCause() instanceof JacksonException cause && cause.getLocation() != null ? cause.getLocation().getLineNr() : 0,
+"the file is not JSON: correct it, or leave it out with --exclude");
+}
+}
+
+static void plan(PlanDraft draft, Path file) {
         String source = draft.files.name(file);
         Object definitions =
-                CliJson.parse(
-                        draft.files.text(file),
-                        source + " is not JSON: correct the file, or leave it out with --exclude");
+                parse(draft.files, file);
         List<String> sections =
                 Stream.of(
                                 "users",
