@@ -53,7 +53,7 @@ class MigrateSettingsTest {
             assertThat(first.out()).doesNotContain("s3cret");
             for (EmbeddedNode node : cluster.nodes()) {
                 String url = node.addresses().get("spring-config") + "/shop-default.properties";
-                await().atMost(TIMEOUT).until(() -> TestHttp.get(url).body().equals("a: 1"));
+                assertThat(TestHttp.get(url).body()).isEqualTo("a: 1");
             }
             assertThat(project.migrate(apply).out())
                     .contains("unchanged")
@@ -65,7 +65,14 @@ class MigrateSettingsTest {
         }
     }
 
-    @Test
+    @Test void failedMirrorIsReportedAndServesNoEmptyConfiguration() throws Exception {
+try (GitServer git = new GitServer(directory.resolve("repository")); EmbeddedNode node = EmbeddedNode.start(directory, "spring-config.enabled=true", "spring-config.port=0")) {
+await().atMost(TIMEOUT).until(() -> store(node, "", "documents.git.uri", git.uri()).contains("FAILED"));
+assertThat(TestHttp.get(node.addresses().get("spring-config") + "/shop/default").status()).isEqualTo(503);
+}
+}
+
+@Test
     void portInUseKeepsNoNodeFromStarting() throws Exception {
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         try (other) {

@@ -51,7 +51,7 @@ public final class ResolvedConfig implements SettingValues {
     /// Returns where the operator has configured a key, which a migration plan then cannot set. A Git
     /// URL covers all keys of the mirror, so that one repository's password is never sent to another.
     public Optional<ConfigOrigin> overridingOrigin(String key) {
-        return Stream.of(key, key.startsWith(GitSettings.PREFIX) ? GitSettings.PREFIX + "uri" : key)
+        return Stream.of(key, key.startsWith(GitSettings.PREFIX) ? GitSettings.URL_KEY : key)
                 .map(each -> value(each).origin())
                 .filter(ConfigOrigin::isConfigured)
                 .findFirst();

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.configuration.api.GitSource;
 import io.grpc.ServerStreamTracer;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
@@ -175,6 +176,7 @@ public final class ServerNode implements StartedNode {
             if (plan != null) {
                 progress.step(() -> "applying the migration plan");
                 plan.apply(node.addresses(), services.get(AccessControl.class));
+services.find(GitSource.class).ifPresent(StartupPlan::awaitMirror);
             }
             node.hasStarted = true;
             LOG.info("node {} is ready: {}", core.cluster().name(), node.addresses());

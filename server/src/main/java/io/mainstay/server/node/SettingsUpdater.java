@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.configuration.git.GitSettings;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.SettingsAdmin;
@@ -81,8 +82,18 @@ final class SettingsUpdater implements AutoCloseable {
                                 unchanged.contains(key)
                                         ? outcome(key, State.UNCHANGED, "")
                                         : outcomeOf(key, value, failures)));
-        return outcomes;
-    }
+        return outcomes.stream().map(this::withMirrorState).toList(); }
+
+private Outcome withMirrorState(Outcome outcome) {
+GitSource git = core.services().find(GitSource.class).orElse(null);
+if (git == null || !outcome.key().equals(GitSettings.URL_KEY) || !outcome.detail().isEmpty()) { return outcome; }
+List<String> problems = git.problems();
+if (!problems.isEmpty()) {
+git.requestPoll();
+return outcome(outcome.key(), State.FAILED, "the last poll failed: " + problems.getFirst());
+}
+return git.isLoaded() ? outcome : outcome(outcome.key(), State.STARTING, "the repository is not mirrored yet");
+}
 
     private SortedMap<String, String> merge(
             Map<String, String> wanted, Set<String> unchanged, boolean overwrite)
@@ -102,7 +113,7 @@ final class SettingsUpdater implements AutoCloseable {
                 throw new IOException(
                         "an earlier plan has stored another " + key + "; --overwrite replaces it");
             }
-            if (key.equals(GitSettings.PREFIX + "uri")) {
+            if (key.equals(GitSettings.URL_KEY)) {
                 // The earlier credentials and labels belong to the earlier repository.
                 stored.keySet()
                         .removeIf(

@@ -30,6 +30,15 @@ public interface GitSource {
     /// Returns the secret of the repository's webhook; empty if there is none.
     String webhookSecret();
 
-    /// Polls the repository within about a second. Calls until then share one poll.
+    /// Whether the cluster has the default label's documents, of any commit.
+boolean isLoaded();
+
+/// Returns the errors of the last poll.
+List<String> problems();
+
+/// Whether the first poll has neither loaded the documents nor failed.
+default boolean isStarting() { return problems().isEmpty() && !isLoaded(); }
+
+/// Polls the repository within about a second. Calls until then share one poll.
     void requestPoll();
 }

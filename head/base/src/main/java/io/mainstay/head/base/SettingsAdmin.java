@@ -21,7 +21,9 @@ public interface SettingsAdmin {
         PENDING(3),
         /// The node's own configuration has another value.
         OVERRIDDEN(4),
-        FAILED(5);
+        FAILED(5),
+/// The Git mirror has not finished its first poll.
+STARTING(6);
 
         private final int number;
 

@@ -331,8 +331,8 @@ paths:
                         key: { type: string }
                         state:
                           type: string
-                          enum: [UNCHANGED, APPLIED, PENDING, OVERRIDDEN, FAILED]
-                          description: PENDING needs a restart. OVERRIDDEN means that the node's own configuration has another value.
+                          enum: [UNCHANGED, APPLIED, PENDING, OVERRIDDEN, FAILED, STARTING]
+                          description: PENDING needs a restart, and STARTING waits for the first poll of a Git mirror. OVERRIDDEN means that the node's own configuration has another value.
                         detail: { type: string }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }

@@ -1,5 +1,9 @@
 package io.mainstay.server.migrate.apply;
 
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import static io.mainstay.cli.AdminClient.encodeSegment;
 
 import io.mainstay.access.api.NetworkRule;
@@ -38,7 +42,10 @@ import java.util.stream.Collectors;
 public final class PlanApplier {
     public static final List<String> LOOPBACK = List.of("127.0.0.0/8", "::1/128");
 
-    private final MigrationPlan plan;
+    static final Duration MIRROR_POLL_INTERVAL = Duration.ofSeconds(1);
+static final int MAX_MIRROR_POLLS = 60;
+
+private final MigrationPlan plan;
     private final AdminClient client;
     private final Consumer<ApplyOutcome> outcomes;
 
@@ -280,20 +287,28 @@ public final class PlanApplier {
         report(Effect.CREATED, item);
     }
 
-    /// Stores the plan's settings on every node, and opens their closed listeners.
+    /// Stores the plan's settings on every node, opens their closed listeners, and waits for a Git mirror.
     ///
     /// @param overwrite whether to replace the values of an earlier plan
     public void applySettings(boolean overwrite) {
-        Object response =
-                client.post(
-                        "/cluster/settings?overwrite=" + overwrite,
-                        Map.of("settings", plan.settings()));
-        for (Object item : CliJson.list(response, "items")) {
+        Map<String, Object> items = new TreeMap<>();
+Set<String> changed = new HashSet<>();
+for (int polls = 0; polls < MAX_MIRROR_POLLS; polls++) {
+Object response = client.post("/cluster/settings?overwrite=" + overwrite, Map.of("settings", plan.settings()));
+for (Object item : CliJson.list(response, "items")) {
+String id = CliJson.member(item, "key") + " on " + CliJson.member(item, "node");
+items.put(id, item);
+if (!hasState(item, "UNCHANGED")) { changed.add(id); }
+}
+if (items.values().stream().noneMatch(item -> hasState(item, "STARTING"))) { break; }
+LockSupport.parkNanos(MIRROR_POLL_INTERVAL.toNanos());
+}
+for (Map.Entry<String, Object> entry : items.entrySet()) {
+Object item = entry.getValue();
             String key = String.valueOf(CliJson.member(item, "key"));
             Effect effect =
                     switch (String.valueOf(CliJson.member(item, "state"))) {
-                        case "UNCHANGED" -> Effect.UNCHANGED;
-                        case "APPLIED" -> Effect.UPDATED;
+                        case "UNCHANGED", "APPLIED" -> changed.contains(entry.getKey()) ? Effect.UPDATED : Effect.UNCHANGED;
                         // Nodes that share a machine, or are behind a load balancer, have other
                         // ports.
                         case "OVERRIDDEN" -> key.endsWith(".port") ? Effect.NOTE : Effect.DIFFERS;
@@ -302,15 +317,13 @@ public final class PlanApplier {
             Object detail = CliJson.member(item, "detail");
             report(
                     effect,
-                    "setting %s on %s%s"
-                            .formatted(
-                                    key,
-                                    CliJson.member(item, "node"),
-                                    "".equals(detail) ? "" : ": " + detail));
+                    "setting " + entry.getKey() + ("".equals(detail) ? "" : ": " + detail));
         }
     }
 
-    private void report(Effect effect, String item) {
+    private static boolean hasState(Object item, String state) { return state.equals(CliJson.member(item, "state")); }
+
+private void report(Effect effect, String item) {
         outcomes.accept(new ApplyOutcome(effect, item));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.server.migrate.apply;
 
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
@@ -117,7 +118,14 @@ public final class StartupPlan {
         Files.write(config.dataDir().resolve(MARKER_FILE), marker);
     }
 
-    /// Retries because raft groups may lack a leader, and other nodes may apply the same plan.
+    /// Delays readiness until the first poll has ended. After a failure the node starts, and reports it.
+public static void awaitMirror(GitSource git) {
+for (int polls = 0; polls < PlanApplier.MAX_MIRROR_POLLS && git.isStarting(); polls++) {
+LockSupport.parkNanos(PlanApplier.MIRROR_POLL_INTERVAL.toNanos());
+}
+}
+
+/// Retries because raft groups may lack a leader, and other nodes may apply the same plan.
     private void applyWithRetries(AdminClient client, List<String> defaultNetworks)
             throws IOException {
         PlanApplier applier = new PlanApplier(plan, client, StartupPlan::log);

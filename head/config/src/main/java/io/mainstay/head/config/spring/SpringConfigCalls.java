@@ -71,14 +71,14 @@ final class SpringConfigCalls {
     }
 
     static void handle(
-            ConfigCall call, @Nullable CipherDecryptor decryptor, boolean decryptsForAnonymous) {
+            ConfigCall call, @Nullable CipherDecryptor decryptor, boolean decryptsForAnonymous, @Nullable GitSource git) {
         call.authenticate(
                 principal ->
                         handle(
                                 call,
                                 principal,
                                 decryptor,
-                                decryptsForAnonymous || hasLoggedIn(principal)));
+                                decryptsForAnonymous || hasLoggedIn(principal), git));
     }
 
     private static boolean hasLoggedIn(Principal principal) {
@@ -89,8 +89,7 @@ final class SpringConfigCalls {
             ConfigCall call,
             Principal principal,
             @Nullable CipherDecryptor decryptor,
-            boolean mayDecrypt) {
-        boolean resolves =
+            boolean mayDecrypt, @Nullable GitSource git) { boolean resolves =
                 switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
                     case "", "true", "on", "yes", "1" -> true;
                     case "false", "off", "no", "0" -> false;
@@ -116,7 +115,9 @@ final class SpringConfigCalls {
                         path.application(),
                         tag.isEmpty() ? Map.of() : Map.of(DocumentClient.TAG_LABEL, tag));
         String accept = call.header("Accept");
-        call.read(
+        // Checked before the read, whose view then has the mirrored documents.
+boolean awaitsMirror = git != null && git.namespace().equals(namespace) && !git.isLoaded();
+call.read(
                 reader ->
                         call.render(
                                 () ->
@@ -127,15 +128,18 @@ final class SpringConfigCalls {
                                                         path,
                                                         decryptor,
                                                         mayDecrypt)
-                                                .respond(accept, resolves)));
+                                                .respond(accept, resolves, awaitsMirror)));
     }
 
-    private ConfigResponse respond(String accept, boolean resolves) {
+    private ConfigResponse respond(String accept, boolean resolves, boolean awaitsMirror) {
         if (path.format() == SpringConfigPath.Format.FILE) {
             return file(accept.startsWith(BINARY), resolves);
         }
         List<FlatPropertySource> sources = sources();
-        // A client tries its next label after a 404.
+        if (revisions.isEmpty() && awaitsMirror) {
+throw new ConfigRequestException(503, "The Git repository is not mirrored yet; see 'mainstay status'");
+}
+// A client tries its next label after a 404.
         if (revisions.isEmpty()
                 && (!reader.isCurrent()
                         || hasSkippedOtherBranch
