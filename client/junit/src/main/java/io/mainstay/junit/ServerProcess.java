@@ -152,7 +152,7 @@ record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports
                                                 base.toString(),
                                                 Files.getLastModifiedTime(base).toMillis())));
         return Files.exists(archive)
-                ? List.of("-XX:SharedArchiveFile=" + archive)
+                ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off")
                 : List.of("-XX:+RecordDynamicDumpInfo", "-Dmainstay.class-archive=" + archive);
     }
 
