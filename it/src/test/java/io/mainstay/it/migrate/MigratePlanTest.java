@@ -161,19 +161,24 @@ class MigratePlanTest {
         }
     }
 
-    @Test void blockedGatewayNamesItsEndpoints() throws IOException {
-shop.write("edge/src/main/java/Check.java", "class Check implements GlobalFilter {}");
-shop.write("edge/src/main/java/Captcha.java", "@RestController class Captcha {}");
-assertThat(section("stays")).contains("Check.java", "Captcha.java");
-}
+    @Test
+    void blockedGatewayNamesItsEndpoints() throws IOException {
+        shop.write("edge/src/main/java/Check.java", "class Check implements GlobalFilter {}");
+        shop.write("edge/src/main/java/Captcha.java", "@RestController class Captcha {}");
+        assertThat(section("stays")).contains("Check.java", "Captcha.java");
+    }
 
-@Test void invalidDefinitionsAreRejectedWithTheirLine() throws IOException {
-shop.replace("compose.yaml", "4-management", "4\n    volumes: [./definitions.json:/etc/definitions.json]");
-shop.write("definitions.json", "{\"users\": [],\n}");
-assertThat(shop.tryPlan().err()).contains("definitions.json:2:");
-}
+    @Test
+    void invalidDefinitionsAreRejectedWithTheirLine() throws IOException {
+        shop.replace(
+                "compose.yaml",
+                "4-management",
+                "4\n    volumes: [./definitions.json:/etc/definitions.json]");
+        shop.write("definitions.json", "{\"users\": [],\n}");
+        assertThat(shop.tryPlan().err()).contains("definitions.json:2:");
+    }
 
-@Test
+    @Test
     void routeFileHasListsAndNoPasswordsOfClients() throws IOException {
         shop.replace(EDGE, "spring:", "spring:\n  datasource.password: hidden");
         assertThat(shop.plan().routes().getFirst().content())

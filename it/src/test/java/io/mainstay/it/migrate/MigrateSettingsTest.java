@@ -65,14 +65,25 @@ class MigrateSettingsTest {
         }
     }
 
-    @Test void failedMirrorIsReportedAndServesNoEmptyConfiguration() throws Exception {
-try (GitServer git = new GitServer(directory.resolve("repository")); EmbeddedNode node = EmbeddedNode.start(directory, "spring-config.enabled=true", "spring-config.port=0")) {
-await().atMost(TIMEOUT).until(() -> store(node, "", "documents.git.uri", git.uri()).contains("FAILED"));
-assertThat(TestHttp.get(node.addresses().get("spring-config") + "/shop/default").status()).isEqualTo(503);
-}
-}
+    @Test
+    void failedMirrorIsReportedAndServesNoEmptyConfiguration() throws Exception {
+        try (GitServer git = new GitServer(directory.resolve("repository"));
+                EmbeddedNode node =
+                        EmbeddedNode.start(
+                                directory, "spring-config.enabled=true", "spring-config.port=0")) {
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    store(node, "", "documents.git.uri", git.uri())
+                                            .contains("FAILED"));
+            assertThat(
+                            TestHttp.get(node.addresses().get("spring-config") + "/shop/default")
+                                    .status())
+                    .isEqualTo(503);
+        }
+    }
 
-@Test
+    @Test
     void portInUseKeepsNoNodeFromStarting() throws Exception {
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         try (other) {

@@ -180,9 +180,12 @@ public final class MigrateCommand extends AdminCommand {
         PlanApplier applier = new PlanApplier(plan, client, this::onOutcome);
         applier.applyContent(overwrite);
         applier.applySettings(overwrite);
-if (CliJson.list(client.get("/cluster"), "nodes").size() > 1) {
-onOutcome(new ApplyOutcome(ApplyOutcome.Effect.NOTE, "to survive the loss of a node, the applications need the addresses of all nodes, or a load balancer: see 'Configure clients for failover' in the manual"));
-}
+        if (CliJson.list(client.get("/cluster"), "nodes").size() > 1) {
+            onOutcome(
+                    new ApplyOutcome(
+                            ApplyOutcome.Effect.NOTE,
+                            "to survive the loss of a node, the applications need the addresses of all nodes, or a load balancer: see 'Configure clients for failover' in the manual"));
+        }
         // The first user would lock out the local clients that a node without users admits.
         applier.openListeners(createsAdmin && networks.isEmpty() ? PlanApplier.LOOPBACK : networks);
         new PlanUserApplier(

@@ -82,18 +82,26 @@ final class SettingsUpdater implements AutoCloseable {
                                 unchanged.contains(key)
                                         ? outcome(key, State.UNCHANGED, "")
                                         : outcomeOf(key, value, failures)));
-        return outcomes.stream().map(this::withMirrorState).toList(); }
+        return outcomes.stream().map(this::withMirrorState).toList();
+    }
 
-private Outcome withMirrorState(Outcome outcome) {
-GitSource git = core.services().find(GitSource.class).orElse(null);
-if (git == null || !outcome.key().equals(GitSettings.URL_KEY) || !outcome.detail().isEmpty()) { return outcome; }
-List<String> problems = git.problems();
-if (!problems.isEmpty()) {
-git.requestPoll();
-return outcome(outcome.key(), State.FAILED, "the last poll failed: " + problems.getFirst());
-}
-return git.isLoaded() ? outcome : outcome(outcome.key(), State.STARTING, "the repository is not mirrored yet");
-}
+    private Outcome withMirrorState(Outcome outcome) {
+        GitSource git = core.services().find(GitSource.class).orElse(null);
+        if (git == null
+                || !outcome.key().equals(GitSettings.URL_KEY)
+                || !outcome.detail().isEmpty()) {
+            return outcome;
+        }
+        List<String> problems = git.problems();
+        if (!problems.isEmpty()) {
+            git.requestPoll();
+            return outcome(
+                    outcome.key(), State.FAILED, "the last poll failed: " + problems.getFirst());
+        }
+        return git.isLoaded()
+                ? outcome
+                : outcome(outcome.key(), State.STARTING, "the repository is not mirrored yet");
+    }
 
     private SortedMap<String, String> merge(
             Map<String, String> wanted, Set<String> unchanged, boolean overwrite)

@@ -31,14 +31,16 @@ public interface GitSource {
     String webhookSecret();
 
     /// Whether the cluster has the default label's documents, of any commit.
-boolean isLoaded();
+    boolean isLoaded();
 
-/// Returns the errors of the last poll.
-List<String> problems();
+    /// Returns the errors of the last poll.
+    List<String> problems();
 
-/// Whether the first poll has neither loaded the documents nor failed.
-default boolean isStarting() { return problems().isEmpty() && !isLoaded(); }
+    /// Whether the first poll has neither loaded the documents nor failed.
+    default boolean isStarting() {
+        return problems().isEmpty() && !isLoaded();
+    }
 
-/// Polls the repository within about a second. Calls until then share one poll.
+    /// Polls the repository within about a second. Calls until then share one poll.
     void requestPoll();
 }

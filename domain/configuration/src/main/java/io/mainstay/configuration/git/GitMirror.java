@@ -62,7 +62,7 @@ public final class GitMirror implements GitSource, AutoCloseable {
     private volatile long polledAtNanos;
     private volatile List<String> problems = List.of();
     private volatile boolean isLoaded;
-private volatile boolean isClosed;
+    private volatile boolean isClosed;
 
     /// Ends a poll that has met a concurrent change. It is repeated at the next tick.
     private static final class RetryException extends Exception {}
@@ -93,11 +93,17 @@ private volatile boolean isClosed;
         return settings.webhookSecret();
     }
 
-    @Override public boolean isLoaded() { return isLoaded; }
+    @Override
+    public boolean isLoaded() {
+        return isLoaded;
+    }
 
-@Override public List<String> problems() { return problems; }
+    @Override
+    public List<String> problems() {
+        return problems;
+    }
 
-@Override
+    @Override
     public void requestPoll() {
         isRequested.set(true);
     }
@@ -131,7 +137,10 @@ private volatile boolean isClosed;
     /// Returns the problems of single groups, which do not hold up the others.
     private List<String> mirror(GitRemote remote) throws IOException, RetryException {
         DocumentReader before = readCurrent();
-isLoaded = isLoaded || !removals(before, key -> key.group().equals(DocumentKey.DEFAULT_GROUP)).isEmpty();
+        isLoaded =
+                isLoaded
+                        || !removals(before, key -> key.group().equals(DocumentKey.DEFAULT_GROUP))
+                                .isEmpty();
         Map<String, Tip> groups = remote.listGroups();
         mirrored.entrySet().retainAll(groups.entrySet());
         if (!retained.equals(groups.keySet())) {
@@ -166,7 +175,7 @@ isLoaded = isLoaded || !removals(before, key -> key.group().equals(DocumentKey.D
             replaceGroup(
                     group, remote.fetch(group, tip).orElseThrow(RetryException::new), tip, before);
             mirrored.put(group, tip);
-isLoaded = isLoaded || group.equals(DocumentKey.DEFAULT_GROUP);
+            isLoaded = isLoaded || group.equals(DocumentKey.DEFAULT_GROUP);
         } finally {
             documents.importPermit().release();
         }

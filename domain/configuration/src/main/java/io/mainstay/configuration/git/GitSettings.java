@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 public record GitSettings(SettingValues values) {
 
     public static final String PREFIX = "documents.git.";
-public static final String URL_KEY = PREFIX + "uri";
+    public static final String URL_KEY = PREFIX + "uri";
 
     private static final Setting URL =
             text(

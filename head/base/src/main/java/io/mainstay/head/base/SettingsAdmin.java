@@ -22,8 +22,8 @@ public interface SettingsAdmin {
         /// The node's own configuration has another value.
         OVERRIDDEN(4),
         FAILED(5),
-/// The Git mirror has not finished its first poll.
-STARTING(6);
+        /// The Git mirror has not finished its first poll.
+        STARTING(6);
 
         private final int number;
 

@@ -1,9 +1,5 @@
 package io.mainstay.server.migrate.apply;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import static io.mainstay.cli.AdminClient.encodeSegment;
 
 import io.mainstay.access.api.NetworkRule;
@@ -25,13 +21,17 @@ import io.mainstay.server.migrate.plan.MigrationPlan.PlannedRoutes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -43,9 +43,9 @@ public final class PlanApplier {
     public static final List<String> LOOPBACK = List.of("127.0.0.0/8", "::1/128");
 
     static final Duration MIRROR_POLL_INTERVAL = Duration.ofSeconds(1);
-static final int MAX_MIRROR_POLLS = 60;
+    static final int MAX_MIRROR_POLLS = 60;
 
-private final MigrationPlan plan;
+    private final MigrationPlan plan;
     private final AdminClient client;
     private final Consumer<ApplyOutcome> outcomes;
 
@@ -292,38 +292,48 @@ private final MigrationPlan plan;
     /// @param overwrite whether to replace the values of an earlier plan
     public void applySettings(boolean overwrite) {
         Map<String, Object> items = new TreeMap<>();
-Set<String> changed = new HashSet<>();
-for (int polls = 0; polls < MAX_MIRROR_POLLS; polls++) {
-Object response = client.post("/cluster/settings?overwrite=" + overwrite, Map.of("settings", plan.settings()));
-for (Object item : CliJson.list(response, "items")) {
-String id = CliJson.member(item, "key") + " on " + CliJson.member(item, "node");
-items.put(id, item);
-if (!hasState(item, "UNCHANGED")) { changed.add(id); }
-}
-if (items.values().stream().noneMatch(item -> hasState(item, "STARTING"))) { break; }
-LockSupport.parkNanos(MIRROR_POLL_INTERVAL.toNanos());
-}
-for (Map.Entry<String, Object> entry : items.entrySet()) {
-Object item = entry.getValue();
+        Set<String> changed = new HashSet<>();
+        for (int polls = 0; polls < MAX_MIRROR_POLLS; polls++) {
+            Object response =
+                    client.post(
+                            "/cluster/settings?overwrite=" + overwrite,
+                            Map.of("settings", plan.settings()));
+            for (Object item : CliJson.list(response, "items")) {
+                String id = CliJson.member(item, "key") + " on " + CliJson.member(item, "node");
+                items.put(id, item);
+                if (!hasState(item, "UNCHANGED")) {
+                    changed.add(id);
+                }
+            }
+            if (items.values().stream().noneMatch(item -> hasState(item, "STARTING"))) {
+                break;
+            }
+            LockSupport.parkNanos(MIRROR_POLL_INTERVAL.toNanos());
+        }
+        for (Map.Entry<String, Object> entry : items.entrySet()) {
+            Object item = entry.getValue();
             String key = String.valueOf(CliJson.member(item, "key"));
             Effect effect =
                     switch (String.valueOf(CliJson.member(item, "state"))) {
-                        case "UNCHANGED", "APPLIED" -> changed.contains(entry.getKey()) ? Effect.UPDATED : Effect.UNCHANGED;
+                        case "UNCHANGED", "APPLIED" ->
+                                changed.contains(entry.getKey())
+                                        ? Effect.UPDATED
+                                        : Effect.UNCHANGED;
                         // Nodes that share a machine, or are behind a load balancer, have other
                         // ports.
                         case "OVERRIDDEN" -> key.endsWith(".port") ? Effect.NOTE : Effect.DIFFERS;
                         default -> Effect.DIFFERS;
                     };
             Object detail = CliJson.member(item, "detail");
-            report(
-                    effect,
-                    "setting " + entry.getKey() + ("".equals(detail) ? "" : ": " + detail));
+            report(effect, "setting " + entry.getKey() + ("".equals(detail) ? "" : ": " + detail));
         }
     }
 
-    private static boolean hasState(Object item, String state) { return state.equals(CliJson.member(item, "state")); }
+    private static boolean hasState(Object item, String state) {
+        return state.equals(CliJson.member(item, "state"));
+    }
 
-private void report(Effect effect, String item) {
+    private void report(Effect effect, String item) {
         outcomes.accept(new ApplyOutcome(effect, item));
     }
 }

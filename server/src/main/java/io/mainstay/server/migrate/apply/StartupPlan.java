@@ -1,6 +1,5 @@
 package io.mainstay.server.migrate.apply;
 
-import io.mainstay.configuration.api.GitSource;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
@@ -8,6 +7,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.Result;
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.MigrationSettings;
 import io.mainstay.server.config.NodeConfig;
@@ -119,13 +119,13 @@ public final class StartupPlan {
     }
 
     /// Delays readiness until the first poll has ended. After a failure the node starts, and reports it.
-public static void awaitMirror(GitSource git) {
-for (int polls = 0; polls < PlanApplier.MAX_MIRROR_POLLS && git.isStarting(); polls++) {
-LockSupport.parkNanos(PlanApplier.MIRROR_POLL_INTERVAL.toNanos());
-}
-}
+    public static void awaitMirror(GitSource git) {
+        for (int polls = 0; polls < PlanApplier.MAX_MIRROR_POLLS && git.isStarting(); polls++) {
+            LockSupport.parkNanos(PlanApplier.MIRROR_POLL_INTERVAL.toNanos());
+        }
+    }
 
-/// Retries because raft groups may lack a leader, and other nodes may apply the same plan.
+    /// Retries because raft groups may lack a leader, and other nodes may apply the same plan.
     private void applyWithRetries(AdminClient client, List<String> defaultNetworks)
             throws IOException {
         PlanApplier applier = new PlanApplier(plan, client, StartupPlan::log);

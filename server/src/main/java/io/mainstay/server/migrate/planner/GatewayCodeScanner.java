@@ -52,7 +52,7 @@ final class GatewayCodeScanner {
                 if (FILTER.matcher(text).find()) {
                     code.obstacles().add(String.valueOf(source.getFileName()));
                 }
-if (CONTROLLER.matcher(text).find()) {
+                if (CONTROLLER.matcher(text).find()) {
                     code.controllers().add(String.valueOf(source.getFileName()));
                 }
             }

@@ -1,11 +1,13 @@
 package io.mainstay.server.migrate.planner;
 
-import io.mainstay.server.migrate.project.ProjectFiles;
-import org.jspecify.annotations.Nullable;
 import io.mainstay.cli.CliException;
-import tools.jackson.core.JacksonException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
+import io.mainstay.server.migrate.project.ProjectFiles;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -16,19 +18,23 @@ final class RabbitDefinitionsPlanner {
     private RabbitDefinitionsPlanner() {}
 
     private static @Nullable Object parse(ProjectFiles files, Path file) {
-String text = files.text(file);
-try {
-return CliJson.parse(text);
-} catch (CliException invalid) {
-throw files.invalid(file, invalid.getCause() instanceof JacksonException cause && cause.getLocation() != null ? cause.getLocation().getLineNr() : 0,
-"the file is not JSON: correct it, or leave it out with --exclude");
-}
-}
+        String text = files.text(file);
+        try {
+            return CliJson.parse(text);
+        } catch (CliException invalid) {
+            throw files.invalid(
+                    file,
+                    invalid.getCause() instanceof JacksonException cause
+                                    && cause.getLocation() != null
+                            ? cause.getLocation().getLineNr()
+                            : 0,
+                    "the file is not JSON: correct it, or leave it out with --exclude");
+        }
+    }
 
-static void plan(PlanDraft draft, Path file) {
+    static void plan(PlanDraft draft, Path file) {
         String source = draft.files.name(file);
-        Object definitions =
-                parse(draft.files, file);
+        Object definitions = parse(draft.files, file);
         List<String> sections =
                 Stream.of(
                                 "users",

@@ -121,7 +121,8 @@ final class RoutePlanner {
                                     : ""));
         }
         reportOwnEndpoints(code);
-if (reasons.isEmpty()) { move(file, content, result);
+        if (reasons.isEmpty()) {
+            move(file, content, result);
             return;
         }
         reasons.forEach(
@@ -132,13 +133,11 @@ if (reasons.isEmpty()) { move(file, content, result);
                                         .formatted(name, reason)));
         draft.report.add(
                 Section.MANUAL,
-                "Keep %s running. To replace it, add its checks to %s of --out as RequireToken, ForwardAuth or RequestScript, run 'mainstay route import', and send its clients to port %d".formatted(name, file, draft.port("gateway.port")));
+                "Keep %s running. To replace it, add its checks to %s of --out as RequireToken, ForwardAuth or RequestScript, run 'mainstay route import', and send its clients to port %d"
+                        .formatted(name, file, draft.port("gateway.port")));
     }
 
-    private void move(
-            String file,
-            String content,
-            RouteFileReader.ReadResult result) {
+    private void move(String file, String content, RouteFileReader.ReadResult result) {
         String name = gateway.name();
         List<String> ids = result.plan().routes().stream().map(RouteDefinition::id).toList();
         draft.routes.add(
@@ -159,10 +158,12 @@ if (reasons.isEmpty()) { move(file, content, result);
         result.notes().stream()
                 .filter(note -> note.line() > 0)
                 .forEach(note -> draft.report.add(Section.NOT_MOVED, describe(note)));
-        }
+    }
 
-private void reportOwnEndpoints(GatewayCodeScanner.GatewayCode code) {
-String heading = "Controllers and pages of %s, which no route of Mainstay replaces".formatted(gateway.name());
+    private void reportOwnEndpoints(GatewayCodeScanner.GatewayCode code) {
+        String heading =
+                "Controllers and pages of %s, which no route of Mainstay replaces"
+                        .formatted(gateway.name());
         code.controllers().forEach(each -> draft.report.add(Section.STAYS, heading, each));
         if (!draft.files.below(gateway.module().resolve("src/main/resources/static")).isEmpty()) {
             draft.report.add(Section.STAYS, heading, "static/");

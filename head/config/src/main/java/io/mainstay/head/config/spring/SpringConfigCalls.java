@@ -71,14 +71,18 @@ final class SpringConfigCalls {
     }
 
     static void handle(
-            ConfigCall call, @Nullable CipherDecryptor decryptor, boolean decryptsForAnonymous, @Nullable GitSource git) {
+            ConfigCall call,
+            @Nullable CipherDecryptor decryptor,
+            boolean decryptsForAnonymous,
+            @Nullable GitSource git) {
         call.authenticate(
                 principal ->
                         handle(
                                 call,
                                 principal,
                                 decryptor,
-                                decryptsForAnonymous || hasLoggedIn(principal), git));
+                                decryptsForAnonymous || hasLoggedIn(principal),
+                                git));
     }
 
     private static boolean hasLoggedIn(Principal principal) {
@@ -89,7 +93,9 @@ final class SpringConfigCalls {
             ConfigCall call,
             Principal principal,
             @Nullable CipherDecryptor decryptor,
-            boolean mayDecrypt, @Nullable GitSource git) { boolean resolves =
+            boolean mayDecrypt,
+            @Nullable GitSource git) {
+        boolean resolves =
                 switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
                     case "", "true", "on", "yes", "1" -> true;
                     case "false", "off", "no", "0" -> false;
@@ -116,8 +122,8 @@ final class SpringConfigCalls {
                         tag.isEmpty() ? Map.of() : Map.of(DocumentClient.TAG_LABEL, tag));
         String accept = call.header("Accept");
         // Checked before the read, whose view then has the mirrored documents.
-boolean awaitsMirror = git != null && git.namespace().equals(namespace) && !git.isLoaded();
-call.read(
+        boolean awaitsMirror = git != null && git.namespace().equals(namespace) && !git.isLoaded();
+        call.read(
                 reader ->
                         call.render(
                                 () ->
@@ -137,9 +143,10 @@ call.read(
         }
         List<FlatPropertySource> sources = sources();
         if (revisions.isEmpty() && awaitsMirror) {
-throw new ConfigRequestException(503, "The Git repository is not mirrored yet; see 'mainstay status'");
-}
-// A client tries its next label after a 404.
+            throw new ConfigRequestException(
+                    503, "The Git repository is not mirrored yet; see 'mainstay status'");
+        }
+        // A client tries its next label after a 404.
         if (revisions.isEmpty()
                 && (!reader.isCurrent()
                         || hasSkippedOtherBranch

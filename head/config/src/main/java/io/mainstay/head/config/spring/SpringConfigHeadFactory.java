@@ -1,10 +1,10 @@
 package io.mainstay.head.config.spring;
 
-import io.mainstay.configuration.api.GitSource;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -83,7 +83,12 @@ public final class SpringConfigHeadFactory implements HeadFactory {
                         context,
                         PORT,
                         ClientProtocol.SPRING_CONFIG,
-                        call -> SpringConfigCalls.handle(call, decryptor, decryptsForAnonymous, context.services().find(GitSource.class).orElse(null)),
+                        call ->
+                                SpringConfigCalls.handle(
+                                        call,
+                                        decryptor,
+                                        decryptsForAnonymous,
+                                        context.services().find(GitSource.class).orElse(null)),
                         Map.of("/monitor", webhook::handle));
         String host = context.settings().text(ADVERTISED_HOST);
         if (!host.isEmpty()) {
