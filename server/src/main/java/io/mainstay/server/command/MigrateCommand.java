@@ -110,7 +110,7 @@ public final class MigrateCommand extends AdminCommand {
 
     @Option(
             names = "--overwrite",
-            description = "With --apply: replaces documents and stored settings that differ.")
+            description = "With --apply: replaces documents, queue policies and stored settings that differ.")
     private boolean overwrite;
 
     private final List<ApplyOutcome> outcomes = new ArrayList<>();
@@ -175,8 +175,8 @@ public final class MigrateCommand extends AdminCommand {
 
     private void apply(MigrationPlan plan, AdminClient client) {
         // Only an admin may list users, so another role fails before the first change.
-        boolean createsAdmin =
-                CliJson.list(client.get("/users"), "items").isEmpty() && plan.needsAdmin();
+        boolean hasNoUsers = CliJson.list(client.get("/users"), "items").isEmpty();
+boolean createsAdmin = hasNoUsers && plan.needsAdmin();
         PlanApplier applier = new PlanApplier(plan, client, this::onOutcome);
         applier.applyContent(overwrite);
         applier.applySettings(overwrite);
@@ -187,12 +187,12 @@ public final class MigrateCommand extends AdminCommand {
                             "to survive the loss of a node, the applications need the addresses of all nodes, or a load balancer: see 'Configure clients for failover' in the manual"));
         }
         // The first user would lock out the local clients that a node without users admits.
-        applier.openListeners(createsAdmin && networks.isEmpty() ? PlanApplier.LOOPBACK : networks);
+        applier.openListeners(hasNoUsers && networks.isEmpty() ? PlanApplier.LOOPBACK : networks);
         new PlanUserApplier(
                         plan,
                         createsAdmin ? createAdmin(client, plan.adminName()) : client,
                         this::onOutcome)
-                .apply();
+                .apply(overwrite);
     }
 
     private AdminClient createAdmin(AdminClient client, String name) {

@@ -153,7 +153,7 @@ public final class ConfigLoader {
                                     values.containsKey(key)
                                             && given.overridingOrigin(key).isPresent());
             planned.forEach(
-                    (key, text) -> set(key, text, new ConfigOrigin(Layer.FILE, file.toString())));
+                    (key, text) -> set(key, text, new ConfigOrigin(Layer.PLAN, file.toString())));
         } catch (IOException e) {
             report(
                     given,

@@ -11,7 +11,8 @@ public record ConfigOrigin(Layer layer, String location) {
         DEFAULT,
         /// See [StoredSettings].
         STORED,
-        FILE,
+/// The file `migration.plan`.
+PLAN, FILE,
         ENVIRONMENT,
         FLAG
     }

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.common.table.Tables;
 import io.grpc.ServerStreamTracer;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
@@ -175,7 +176,7 @@ public final class ServerNode implements StartedNode {
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
             if (plan != null) {
                 progress.step(() -> "applying the migration plan");
-                plan.apply(node.addresses(), services.get(AccessControl.class));
+                plan.apply(node.addresses(), services.get(AccessControl.class), services.get(Tables.class));
                 services.find(GitSource.class).ifPresent(StartupPlan::awaitMirror);
             }
             node.hasStarted = true;

@@ -232,7 +232,10 @@ public final class PlanApplier {
 
     /// Admits the clients without credentials from these networks, and reports those that a node with
     /// users will reject.
-    public void openListeners(List<String> networks) {
+    public void openListeners(List<String> networks) { openListeners(networks, true); }
+
+/// @param includesClosed whether to also open the listeners that have no rule
+void openListeners(List<String> networks, boolean includesClosed) {
         Object access = client.get("/access");
         plan.anonymousListeners()
                 .forEach(
@@ -245,7 +248,8 @@ public final class PlanApplier {
                                             CliJson.member(rule, "namespace"));
                                 }
                             }
-                            for (String network : networks) {
+                            if (namespaces.isEmpty() && !includesClosed) { return; }
+for (String network : networks) {
                                 open(
                                         listener,
                                         namespace,

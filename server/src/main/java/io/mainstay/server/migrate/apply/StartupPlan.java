@@ -1,5 +1,7 @@
 package io.mainstay.server.migrate.apply;
 
+import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.common.table.Tables;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
@@ -40,8 +42,8 @@ import java.util.function.Consumer;
 
 /// Applies `migration.plan` while a node starts, through the node's own admin API.
 ///
-/// The data directory records the digest of the applied plan and its networks, so that a restart
-/// does not bring back what an operator has deleted or closed.
+/// The cluster records an [AppliedPlan], so that no restarted or new node brings back what an operator has
+/// deleted or closed. A marker in the data directory lets a restart skip that read.
 public final class StartupPlan {
     private static final Logger LOG = LoggerFactory.getLogger(StartupPlan.class);
     private static final String MARKER_FILE = "applied-plan.txt";
@@ -94,7 +96,8 @@ public final class StartupPlan {
     /// already gives full control of the node.
     ///
     /// @throws IOException with a user-facing message
-    public void apply(Map<String, String> addresses, AccessControl access) throws IOException {
+    public void apply(Map<String, String> addresses, AccessControl access, Tables tables) throws IOException {
+List<String> admitted = networks.isEmpty() && !config.isExposed() ? PlanApplier.LOOPBACK : networks;
         String admin =
                 access.users().stream()
                         .filter(user -> user.role() == Role.ADMIN)
@@ -102,7 +105,7 @@ public final class StartupPlan {
                         .findFirst()
                         .orElse(null);
         if (admin == null) {
-            applyWithRetries(client(addresses, null), List.of());
+            applyWithRetries(client(addresses, null), admitted, tables);
         } else {
             String label = "migration-plan-" + digest(config.nodeId() + addresses).substring(0, 8);
             String token = access.newToken();
@@ -110,7 +113,7 @@ public final class StartupPlan {
             try {
                 applyWithRetries(
                         client(addresses, "Bearer " + token),
-                        config.isExposed() ? List.of() : PlanApplier.LOOPBACK);
+                        admitted, tables);
             } finally {
                 await(done -> access.removeToken(admin, label, done));
             }
@@ -126,17 +129,25 @@ public final class StartupPlan {
     }
 
     /// Retries because raft groups may lack a leader, and other nodes may apply the same plan.
-    private void applyWithRetries(AdminClient client, List<String> defaultNetworks)
+    private void applyWithRetries(AdminClient client, List<String> admitted, Tables tables)
             throws IOException {
         PlanApplier applier = new PlanApplier(plan, client, StartupPlan::log);
         for (int attempt = 1; ; attempt++) {
             try {
-                if (!storedMarker.contains(marker.getFirst())) {
-                    applier.applyContent(false);
-                    new PlanUserApplier(plan, client, StartupPlan::log).apply();
-                }
-                applier.openListeners(networks.isEmpty() ? defaultNetworks : networks);
-                return;
+                Result<Tables.Versioned<AppliedPlan>> row = call(done -> tables.get(AppliedPlan.TABLE, marker.getFirst(), done));
+Set<String> earlier = new TreeSet<>();
+if (row.isRejectedAs(Result.Kind.NOT_FOUND)) {
+applier.applyContent(false);
+new PlanUserApplier(plan, client, StartupPlan::log).apply(false);
+} else {
+earlier.addAll(valueOf(row).row().networks());
+}
+applier.openListeners(admitted.stream().filter(network -> !earlier.contains(network)).toList(), earlier.isEmpty());
+earlier.addAll(admitted);
+AppliedPlan applied = new AppliedPlan(marker.getFirst(), List.copyOf(earlier));
+Result<Result.Empty> written = call(done -> tables.put(AppliedPlan.TABLE, applied, WriteCondition.ALWAYS, done));
+var _ = valueOf(written);
+return;
             } catch (CliException failure) {
                 if (attempt == MAX_ATTEMPTS
                         || !(failure.isRetriable() || failure.exitCode() == ExitCode.CONFLICT)) {
@@ -179,15 +190,24 @@ public final class StartupPlan {
                 TIMEOUT);
     }
 
-    private static void await(Consumer<Consumer<Result<Long>>> write) throws IOException {
-        // Every write has an outcome, at the latest after its own timeout.
-        CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
-        write.accept(outcome::complete);
-        if (!outcome.join().isApplied()) {
-            throw new IOException(
-                    "Cannot write the temporary token for migration.plan: " + outcome.join());
-        }
-    }
+    private static <T> Result<T> call(Consumer<Consumer<Result<T>>> request) {
+// Every request has an outcome, at the latest after its own timeout.
+CompletableFuture<Result<T>> outcome = new CompletableFuture<>();
+request.accept(outcome::complete);
+return outcome.join();
+}
+
+private static <T> T valueOf(Result<T> result) {
+if (result instanceof Result.Applied(T value)) { return value; }
+throw new CliException(ExitCode.FAILED, result.message());
+}
+
+private static void await(Consumer<Consumer<Result<Long>>> write) throws IOException {
+Result<Long> outcome = call(write);
+if (!outcome.isApplied()) {
+throw new IOException("Cannot write the temporary token for migration.plan: " + outcome);
+}
+}
 
     private static List<String> networks(NodeConfig config) throws IOException {
         Set<String> networks =
