@@ -617,7 +617,7 @@ class CustomLogicTest {
         spring.cloud.gateway.routes:
           - {id: a, uri: 'lb://a', predicates: [Path=/a/**], filters: ['CircuitBreaker=a, forward:/sorry']}
           - {id: b, uri: 'forward:/a/1', predicates: [Path=/b/**], filters: ['ForwardAuth=lb://auth']}
-          - {id: c, uri: 'forward:/page', predicates: [Path=/c/**]}
+          - {id: c, uri: 'forward:/page', predicates: [Path=/c/**], filters: ['RequestScript=local a']}
         """);
         assertThat(notes)
                 .contains(

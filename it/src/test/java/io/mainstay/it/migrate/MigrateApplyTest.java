@@ -95,32 +95,48 @@ class MigrateApplyTest {
         }
     }
 
-    @Test void laterPlansKeepPoliciesAndEarlierClients() throws Exception {
-ShopProject cache = new ShopProject(directory.resolve("cache"));
-cache.write("a/src/main/resources/application.yml", "spring.data.redis.host: localhost");
-ShopProject queues = new ShopProject(directory.resolve("queues"));
-queues.write("definitions.json", """
+    @Test
+    void laterPlansKeepPoliciesAndEarlierClients() throws Exception {
+        ShopProject cache = new ShopProject(directory.resolve("cache"));
+        cache.write("a/src/main/resources/application.yml", "spring.data.redis.host: localhost");
+        ShopProject queues = new ShopProject(directory.resolve("queues"));
+        queues.write(
+                "definitions.json",
+"""
 {"queues": [{"name": "q", "vhost": "/"}],
  "policies": [{"vhost": "/", "name": "p", "pattern": "q", "definition": {"max-length": 1000}}]}
 """);
-try (EmbeddedNode node = EmbeddedNode.start(directory); Jedis redis = new Jedis(node.address(), node.redisPort(), (int) TIMEOUT.toMillis())) {
-String server = "--server=" + node.httpUrl();
-assertThat(cache.migrate(server, "--apply").exitCode()).isZero();
-AdminClient admin = new AdminClient(URI.create(node.httpUrl()), null, null, TIMEOUT).withLogin("admin", queues.migrate(server, "--apply").err().strip().replaceFirst(".* ", ""));
-redis.disconnect();
-assertThat(redis.set("cart", "full")).isEqualTo("OK");
+        try (EmbeddedNode node = EmbeddedNode.start(directory);
+                Jedis redis =
+                        new Jedis(node.address(), node.redisPort(), (int) TIMEOUT.toMillis())) {
+            String server = "--server=" + node.httpUrl();
+            assertThat(cache.migrate(server, "--apply").exitCode()).isZero();
+            AdminClient admin =
+                    new AdminClient(URI.create(node.httpUrl()), null, null, TIMEOUT)
+                            .withLogin(
+                                    "admin",
+                                    queues.migrate(server, "--apply")
+                                            .err()
+                                            .strip()
+                                            .replaceFirst(".* ", ""));
+            redis.disconnect();
+            assertThat(redis.set("cart", "full")).isEqualTo("OK");
 
-String token = "--token=" + CliJson.member(admin.put("/users/admin/tokens/test", null), "token");
-assertThat(queues.migrate(server, token, "--apply").out()).contains("unchanged policy p");
-queues.replace("definitions.json", "1000", "2");
-assertThat(queues.migrate(server, token, "--apply").exitCode()).isEqualTo(ExitCode.CONFLICT);
-assertThat(admin.get("/messaging/definitions").toString()).contains("max-length=1000");
-queues.migrate(server, token, "--apply", "--overwrite");
-assertThat(admin.get("/messaging/definitions").toString()).contains("max-length=2");
-}
-}
+            String token =
+                    "--token="
+                            + CliJson.member(admin.put("/users/admin/tokens/test", null), "token");
+            assertThat(queues.migrate(server, token, "--apply").out())
+                    .contains("unchanged policy p");
+            queues.replace("definitions.json", "1000", "2");
+            assertThat(queues.migrate(server, token, "--apply").exitCode())
+                    .isEqualTo(ExitCode.CONFLICT);
+            assertThat(admin.get("/messaging/definitions").toString()).contains("max-length=1000");
+            queues.migrate(server, token, "--apply", "--overwrite");
+            assertThat(admin.get("/messaging/definitions").toString()).contains("max-length=2");
+        }
+    }
 
-@Test
+    @Test
     void nodeWithTlsAppliesAPlanOnceBeforeItIsReady() throws Exception {
         ShopProject shop = ShopProject.copyTo(directory);
         shop.replace(
@@ -171,8 +187,8 @@ assertThat(admin.get("/messaging/definitions").toString()).contains("max-length=
             admin.delete("/users/default");
             admin.put("/access", Map.of("close", List.of("nacos")));
         }
-// As on a node that replaces this one.
-Files.delete(directory.resolve("data/applied-plan.txt"));
+        // As on a node that replaces this one.
+        Files.delete(directory.resolve("data/applied-plan.txt"));
         try (EmbeddedNode node = EmbeddedNode.start(directory, settings)) {
             AdminClient admin = admin(node, certificate);
             assertThat(CliJson.list(admin.get("/users"), "items")).hasSize(3);

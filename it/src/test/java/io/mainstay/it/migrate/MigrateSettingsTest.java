@@ -125,7 +125,13 @@ class MigrateSettingsTest {
                     .hasMessageContaining("kafka.partitions");
             assertThat(store(node, "", "documents.git.username", "ann")).containsExactly("FAILED");
             assertThat(store(node, "", "amqp.channel-max", "7")).containsExactly("OVERRIDDEN");
-            assertThat(store(node, "", "kafka.partitions", resolve(Map.of()).text("kafka.partitions"))).containsExactly("UNCHANGED");
+            assertThat(
+                            store(
+                                    node,
+                                    "",
+                                    "kafka.partitions",
+                                    resolve(Map.of()).text("kafka.partitions")))
+                    .containsExactly("UNCHANGED");
             assertThat(store(node, "", "kafka.partitions", "6")).containsExactly("FAILED");
             assertThat(store(node, "?overwrite=true", "kafka.partitions", "6"))
                     .containsExactly("PENDING");

@@ -110,7 +110,8 @@ public final class MigrateCommand extends AdminCommand {
 
     @Option(
             names = "--overwrite",
-            description = "With --apply: replaces documents, queue policies and stored settings that differ.")
+            description =
+                    "With --apply: replaces documents, queue policies and stored settings that differ.")
     private boolean overwrite;
 
     private final List<ApplyOutcome> outcomes = new ArrayList<>();
@@ -176,7 +177,7 @@ public final class MigrateCommand extends AdminCommand {
     private void apply(MigrationPlan plan, AdminClient client) {
         // Only an admin may list users, so another role fails before the first change.
         boolean hasNoUsers = CliJson.list(client.get("/users"), "items").isEmpty();
-boolean createsAdmin = hasNoUsers && plan.needsAdmin();
+        boolean createsAdmin = hasNoUsers && plan.needsAdmin();
         PlanApplier applier = new PlanApplier(plan, client, this::onOutcome);
         applier.applyContent(overwrite);
         applier.applySettings(overwrite);

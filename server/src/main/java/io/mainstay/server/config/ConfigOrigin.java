@@ -11,8 +11,9 @@ public record ConfigOrigin(Layer layer, String location) {
         DEFAULT,
         /// See [StoredSettings].
         STORED,
-/// The file `migration.plan`.
-PLAN, FILE,
+        /// The file `migration.plan`.
+        PLAN,
+        FILE,
         ENVIRONMENT,
         FLAG
     }

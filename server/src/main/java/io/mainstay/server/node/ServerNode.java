@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.common.table.Tables;
 import io.grpc.ServerStreamTracer;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
@@ -9,6 +8,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.outbound.OutboundPolicy;
+import io.mainstay.common.table.Tables;
 import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.ClusterAdmin;
@@ -176,7 +176,10 @@ public final class ServerNode implements StartedNode {
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
             if (plan != null) {
                 progress.step(() -> "applying the migration plan");
-                plan.apply(node.addresses(), services.get(AccessControl.class), services.get(Tables.class));
+                plan.apply(
+                        node.addresses(),
+                        services.get(AccessControl.class),
+                        services.get(Tables.class));
                 services.find(GitSource.class).ifPresent(StartupPlan::awaitMirror);
             }
             node.hasStarted = true;

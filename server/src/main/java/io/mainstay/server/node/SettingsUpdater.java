@@ -109,10 +109,18 @@ final class SettingsUpdater implements AutoCloseable {
         SortedMap<String, String> stored = StoredSettings.read(running);
         for (Map.Entry<String, String> setting : wanted.entrySet()) {
             String key = setting.getKey();
-            boolean isOpenByDefault = key.endsWith(".enabled") && unchanged.contains(key) && !next.isExplicitlySet(key);
-// The next start may be without the plan file.
-boolean isOverridden = running.overridingOrigin(key).filter(origin -> origin.layer() != ConfigOrigin.Layer.PLAN).isPresent();
-if (isOpenByDefault || isOverridden) { continue; }
+            boolean isOpenByDefault =
+                    key.endsWith(".enabled")
+                            && unchanged.contains(key)
+                            && !next.isExplicitlySet(key);
+            // The next start may be without the plan file.
+            boolean isOverridden =
+                    running.overridingOrigin(key)
+                            .filter(origin -> origin.layer() != ConfigOrigin.Layer.PLAN)
+                            .isPresent();
+            if (isOpenByDefault || isOverridden) {
+                continue;
+            }
             String earlier = stored.put(key, setting.getValue());
             if (earlier == null || earlier.equals(setting.getValue())) {
                 continue;

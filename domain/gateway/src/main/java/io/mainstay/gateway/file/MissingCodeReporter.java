@@ -2,6 +2,7 @@ package io.mainstay.gateway.file;
 
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.FilterFactory;
+import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Reports what a route file may leave to the Java code of its application: access checks, and the
 /// controllers behind `forward:`.
@@ -21,6 +23,8 @@ final class MissingCodeReporter {
 
     /// Each forward is compared with every route.
     private static final int MAX_COMPARISONS = 5_000_000;
+
+    private static final Pattern DENIAL = Pattern.compile("\\b(respond|assert|error)\\b");
 
     private MissingCodeReporter() {}
 
@@ -57,8 +61,15 @@ final class MissingCodeReporter {
 
     private static boolean isGuarded(Router router, RouteDefinition route) {
         return RouterBuilder.needsToken(router.settings(), route)
-                || router.plan().defaultFilters().stream().anyMatch(FilterFactory::isGuard)
-                || route.filters().stream().anyMatch(FilterFactory::isGuard);
+                || router.plan().defaultFilters().stream().anyMatch(MissingCodeReporter::mayDeny)
+                || route.filters().stream().anyMatch(MissingCodeReporter::mayDeny);
+    }
+
+    /// A script that only changes the request checks nothing.
+    private static boolean mayDeny(Clause filter) {
+        return FilterFactory.isGuard(filter)
+                && (!filter.name().equals("RequestScript")
+                        || filter.args().values().stream().anyMatch(DENIAL.asPredicate()));
     }
 
     private static void reportForwards(

@@ -232,10 +232,12 @@ public final class PlanApplier {
 
     /// Admits the clients without credentials from these networks, and reports those that a node with
     /// users will reject.
-    public void openListeners(List<String> networks) { openListeners(networks, true); }
+    public void openListeners(List<String> networks) {
+        openListeners(networks, true);
+    }
 
-/// @param includesClosed whether to also open the listeners that have no rule
-void openListeners(List<String> networks, boolean includesClosed) {
+    /// @param includesClosed whether to also open the listeners that have no rule
+    void openListeners(List<String> networks, boolean includesClosed) {
         Object access = client.get("/access");
         plan.anonymousListeners()
                 .forEach(
@@ -248,8 +250,10 @@ void openListeners(List<String> networks, boolean includesClosed) {
                                             CliJson.member(rule, "namespace"));
                                 }
                             }
-                            if (namespaces.isEmpty() && !includesClosed) { return; }
-for (String network : networks) {
+                            if (namespaces.isEmpty() && !includesClosed) {
+                                return;
+                            }
+                            for (String network : networks) {
                                 open(
                                         listener,
                                         namespace,

@@ -1,8 +1,5 @@
 package io.mainstay.server.migrate.apply;
 
-import java.util.stream.Collectors;
-import java.util.Objects;
-import java.util.HashMap;
 import static io.mainstay.cli.AdminClient.encodeSegment;
 
 import io.mainstay.cli.AdminClient;
@@ -14,12 +11,15 @@ import io.mainstay.server.migrate.plan.MigrationPlan;
 import io.mainstay.server.migrate.plan.MigrationPlan.PlannedUser;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Creates the users of a plan with their permissions, and imports its RabbitMQ definitions. An
 /// existing user keeps its password and its permissions. The node must have an admin.
@@ -39,7 +39,8 @@ public final class PlanUserApplier {
     }
 
     /// @param overwrite whether to import policies and limits that could affect existing queues
-public void apply(boolean overwrite) { plan.definitions().forEach(json -> importDefinitions(json, overwrite));
+    public void apply(boolean overwrite) {
+        plan.definitions().forEach(json -> importDefinitions(json, overwrite));
         plan.users().forEach(this::createUser);
     }
 
@@ -80,42 +81,60 @@ public void apply(boolean overwrite) { plan.definitions().forEach(json -> import
                             .filter(each -> !existing.contains(CliJson.member(each, "user")))
                             .toList());
         }
-        if (!overwrite) { keepExistingRules(definitions); }
-Object response = client.post("/messaging/definitions", definitions);
+        if (!overwrite) {
+            keepExistingRules(definitions);
+        }
+        Object response = client.post("/messaging/definitions", definitions);
         report(Effect.UPDATED, "RabbitMQ definitions");
         CliJson.list(response, "leftOut").forEach(text -> report(Effect.NOTE, text.toString()));
         CliJson.list(response, "refused").forEach(text -> report(Effect.DIFFERS, text.toString()));
     }
 
     /// Leaves out the policies and limits that exist, or belong to a virtual host with queues: a length
-/// limit or a TTL would drop messages there.
-private void keepExistingRules(Map<Object, Object> definitions) {
-Object current = client.get("/messaging/definitions");
-Set<String> inUse = CliJson.list(current, "queues").stream().map(queue -> String.valueOf(CliJson.member(queue, "vhost"))).collect(Collectors.toSet());
-definitions.put("vhosts", CliJson.list(definitions, "vhosts").stream().filter(vhost -> !inUse.contains(CliJson.member(vhost, "name"))).toList());
-for (String section : List.of("policies", "parameters")) {
-Map<String, Object> existing = new HashMap<>();
-CliJson.list(current, section).forEach(rule -> existing.put(describe(rule), rule));
-List<Object> added = new ArrayList<>();
-for (Object rule : CliJson.list(definitions, section)) {
-Object found = existing.get(describe(rule));
-if (found instanceof Map<?, ?> all && rule instanceof Map<?, ?> wanted && all.entrySet().containsAll(wanted.entrySet())) {
-report(Effect.UNCHANGED, describe(rule));
-} else if (found != null || inUse.contains(CliJson.member(rule, "vhost"))) {
-report(Effect.DIFFERS, describe(rule) + ": 'migrate --apply --overwrite' applies it to the existing queues");
-} else {
-added.add(rule);
-}
-}
-definitions.put(section, added);
-}
-}
+    /// limit or a TTL would drop messages there.
+    private void keepExistingRules(Map<Object, Object> definitions) {
+        Object current = client.get("/messaging/definitions");
+        Set<String> inUse =
+                CliJson.list(current, "queues").stream()
+                        .map(queue -> String.valueOf(CliJson.member(queue, "vhost")))
+                        .collect(Collectors.toSet());
+        definitions.put(
+                "vhosts",
+                CliJson.list(definitions, "vhosts").stream()
+                        .filter(vhost -> !inUse.contains(CliJson.member(vhost, "name")))
+                        .toList());
+        for (String section : List.of("policies", "parameters")) {
+            Map<String, Object> existing = new HashMap<>();
+            CliJson.list(current, section).forEach(rule -> existing.put(describe(rule), rule));
+            List<Object> added = new ArrayList<>();
+            for (Object rule : CliJson.list(definitions, section)) {
+                Object found = existing.get(describe(rule));
+                if (found instanceof Map<?, ?> all
+                        && rule instanceof Map<?, ?> wanted
+                        && all.entrySet().containsAll(wanted.entrySet())) {
+                    report(Effect.UNCHANGED, describe(rule));
+                } else if (found != null || inUse.contains(CliJson.member(rule, "vhost"))) {
+                    report(
+                            Effect.DIFFERS,
+                            describe(rule)
+                                    + ": 'migrate --apply --overwrite' applies it to the existing queues");
+                } else {
+                    added.add(rule);
+                }
+            }
+            definitions.put(section, added);
+        }
+    }
 
-private static String describe(Object rule) {
-return "%s %s in %s".formatted(Objects.requireNonNullElse(CliJson.member(rule, "component"), "policy"), CliJson.member(rule, "name"), CliJson.member(rule, "vhost"));
-}
+    private static String describe(Object rule) {
+        return "%s %s in %s"
+                .formatted(
+                        Objects.requireNonNullElse(CliJson.member(rule, "component"), "policy"),
+                        CliJson.member(rule, "name"),
+                        CliJson.member(rule, "vhost"));
+    }
 
-private void createUser(PlannedUser user) {
+    private void createUser(PlannedUser user) {
         ApplyOutcome outcome =
                 ApplyOutcome.create(
                         client,

@@ -1,7 +1,5 @@
 package io.mainstay.server.migrate.apply;
 
-import io.mainstay.common.codec.WriteCondition;
-import io.mainstay.common.table.Tables;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
@@ -9,6 +7,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.common.table.Tables;
 import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.MigrationSettings;
@@ -96,8 +96,10 @@ public final class StartupPlan {
     /// already gives full control of the node.
     ///
     /// @throws IOException with a user-facing message
-    public void apply(Map<String, String> addresses, AccessControl access, Tables tables) throws IOException {
-List<String> admitted = networks.isEmpty() && !config.isExposed() ? PlanApplier.LOOPBACK : networks;
+    public void apply(Map<String, String> addresses, AccessControl access, Tables tables)
+            throws IOException {
+        List<String> admitted =
+                networks.isEmpty() && !config.isExposed() ? PlanApplier.LOOPBACK : networks;
         String admin =
                 access.users().stream()
                         .filter(user -> user.role() == Role.ADMIN)
@@ -111,9 +113,7 @@ List<String> admitted = networks.isEmpty() && !config.isExposed() ? PlanApplier.
             String token = access.newToken();
             await(done -> access.putToken(admin, label, token, done));
             try {
-                applyWithRetries(
-                        client(addresses, "Bearer " + token),
-                        admitted, tables);
+                applyWithRetries(client(addresses, "Bearer " + token), admitted, tables);
             } finally {
                 await(done -> access.removeToken(admin, label, done));
             }
@@ -134,20 +134,30 @@ List<String> admitted = networks.isEmpty() && !config.isExposed() ? PlanApplier.
         PlanApplier applier = new PlanApplier(plan, client, StartupPlan::log);
         for (int attempt = 1; ; attempt++) {
             try {
-                Result<Tables.Versioned<AppliedPlan>> row = call(done -> tables.get(AppliedPlan.TABLE, marker.getFirst(), done));
-Set<String> earlier = new TreeSet<>();
-if (row.isRejectedAs(Result.Kind.NOT_FOUND)) {
-applier.applyContent(false);
-new PlanUserApplier(plan, client, StartupPlan::log).apply(false);
-} else {
-earlier.addAll(valueOf(row).row().networks());
-}
-applier.openListeners(admitted.stream().filter(network -> !earlier.contains(network)).toList(), earlier.isEmpty());
-earlier.addAll(admitted);
-AppliedPlan applied = new AppliedPlan(marker.getFirst(), List.copyOf(earlier));
-Result<Result.Empty> written = call(done -> tables.put(AppliedPlan.TABLE, applied, WriteCondition.ALWAYS, done));
-var _ = valueOf(written);
-return;
+                Result<Tables.Versioned<AppliedPlan>> row =
+                        call(done -> tables.get(AppliedPlan.TABLE, marker.getFirst(), done));
+                Set<String> earlier = new TreeSet<>();
+                if (row.isRejectedAs(Result.Kind.NOT_FOUND)) {
+                    applier.applyContent(false);
+                    new PlanUserApplier(plan, client, StartupPlan::log).apply(false);
+                } else {
+                    earlier.addAll(valueOf(row).row().networks());
+                }
+                applier.openListeners(
+                        admitted.stream().filter(network -> !earlier.contains(network)).toList(),
+                        earlier.isEmpty());
+                earlier.addAll(admitted);
+                AppliedPlan applied = new AppliedPlan(marker.getFirst(), List.copyOf(earlier));
+                Result<Result.Empty> written =
+                        call(
+                                done ->
+                                        tables.put(
+                                                AppliedPlan.TABLE,
+                                                applied,
+                                                WriteCondition.ALWAYS,
+                                                done));
+                var _ = valueOf(written);
+                return;
             } catch (CliException failure) {
                 if (attempt == MAX_ATTEMPTS
                         || !(failure.isRetriable() || failure.exitCode() == ExitCode.CONFLICT)) {
@@ -191,23 +201,26 @@ return;
     }
 
     private static <T> Result<T> call(Consumer<Consumer<Result<T>>> request) {
-// Every request has an outcome, at the latest after its own timeout.
-CompletableFuture<Result<T>> outcome = new CompletableFuture<>();
-request.accept(outcome::complete);
-return outcome.join();
-}
+        // Every request has an outcome, at the latest after its own timeout.
+        CompletableFuture<Result<T>> outcome = new CompletableFuture<>();
+        request.accept(outcome::complete);
+        return outcome.join();
+    }
 
-private static <T> T valueOf(Result<T> result) {
-if (result instanceof Result.Applied(T value)) { return value; }
-throw new CliException(ExitCode.FAILED, result.message());
-}
+    private static <T> T valueOf(Result<T> result) {
+        if (result instanceof Result.Applied(T value)) {
+            return value;
+        }
+        throw new CliException(ExitCode.FAILED, result.message());
+    }
 
-private static void await(Consumer<Consumer<Result<Long>>> write) throws IOException {
-Result<Long> outcome = call(write);
-if (!outcome.isApplied()) {
-throw new IOException("Cannot write the temporary token for migration.plan: " + outcome);
-}
-}
+    private static void await(Consumer<Consumer<Result<Long>>> write) throws IOException {
+        Result<Long> outcome = call(write);
+        if (!outcome.isApplied()) {
+            throw new IOException(
+                    "Cannot write the temporary token for migration.plan: " + outcome);
+        }
+    }
 
     private static List<String> networks(NodeConfig config) throws IOException {
         Set<String> networks =
