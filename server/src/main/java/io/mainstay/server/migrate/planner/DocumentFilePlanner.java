@@ -129,7 +129,10 @@ final class DocumentFilePlanner {
                         files.name(export));
             }
         }
-        if (!readers.isEmpty()) {
+        for (Path metadata : files.named("\\.meta(data)?\\.yml")) {
+draft.report.add(Section.NOT_MOVED, "Types and descriptions of an unpacked export; pass its zip file with --documents", files.name(metadata));
+}
+if (!readers.isEmpty()) {
             discoverFiles(namespaces);
         }
     }
