@@ -84,8 +84,16 @@ class MigrateApplyTest {
 
             shop.replace("documents/orders/orders-dev.yaml", "host: rabbit", "host: rabbitmq");
             admin.delete("/gateway/routes/orders");
-            assertThat(shop.migrate(server, token, "--apply", "--allow-weak-passwords", "--settings-only").exitCode()).isZero();
-CliRunner.Result differing = shop.migrate(again);
+            assertThat(
+                            shop.migrate(
+                                            server,
+                                            token,
+                                            "--apply",
+                                            "--allow-weak-passwords",
+                                            "--settings-only")
+                                    .exitCode())
+                    .isZero();
+            CliRunner.Result differing = shop.migrate(again);
             assertThat(differing.exitCode()).isEqualTo(ExitCode.CONFLICT);
             assertThat(differing.out().split("DIFFERS", -1))
                     .as("user, document and route")

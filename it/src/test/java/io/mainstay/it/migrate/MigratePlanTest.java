@@ -197,7 +197,7 @@ class MigratePlanTest {
         shop.write("export/.metadata.yml", "metadata: []");
         shop.write("export/pay/rates.yml", "a: 1");
         assertThat(documents(shop.plan())).contains("shop/pay/rates.yml");
-assertThat(section("notMoved")).contains(".metadata.yml");
+        assertThat(section("notMoved")).contains(".metadata.yml");
     }
 
     @Test

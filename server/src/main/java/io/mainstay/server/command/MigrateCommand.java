@@ -114,17 +114,24 @@ public final class MigrateCommand extends AdminCommand {
                     "With --apply: replaces documents, queue policies and stored settings that differ.")
     private boolean overwrite;
 
-    @Option(names = "--settings-only", description = "With --apply: only stores the settings, for a node that was added or restored.") private boolean settingsOnly;
+    @Option(
+            names = "--settings-only",
+            description =
+                    "With --apply: only stores the settings, for a node that was added or restored.")
+    private boolean settingsOnly;
 
-private final List<ApplyOutcome> outcomes = new ArrayList<>();
+    private final List<ApplyOutcome> outcomes = new ArrayList<>();
 
     @Override
     protected void prepare() {
         if (!apply && (overwrite || settingsOnly || !networks.isEmpty())) {
-            throw new CliException(ExitCode.USAGE, "--overwrite, --settings-only and --open-network need --apply");
+            throw new CliException(
+                    ExitCode.USAGE, "--overwrite, --settings-only and --open-network need --apply");
         }
-        if (settingsOnly && !networks.isEmpty()) { throw new CliException(ExitCode.USAGE, "--settings-only excludes --open-network"); }
-try {
+        if (settingsOnly && !networks.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "--settings-only excludes --open-network");
+        }
+        try {
             networks.replaceAll(NetworkRule::normalize);
         } catch (IllegalArgumentException invalid) {
             throw new CliException(
@@ -160,7 +167,9 @@ try {
         if (output != null) {
             print(MigrationOutput.write(migration, directory, output));
         }
-        if (settingsOnly) { new PlanApplier(migration.plan(), client, this::onOutcome).applySettings(overwrite); } else if (apply) {
+        if (settingsOnly) {
+            new PlanApplier(migration.plan(), client, this::onOutcome).applySettings(overwrite);
+        } else if (apply) {
             apply(migration.plan(), client);
         }
         if (isJsonOutput()) {

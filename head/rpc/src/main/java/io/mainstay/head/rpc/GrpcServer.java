@@ -183,8 +183,8 @@ public final class GrpcServer implements Head {
                         sslContext(
                                 SslContextBuilder.forServer(new RenewingKeyManager(tls)), clientCa);
             } else if (mode == TlsMode.SELF_SIGNED) {
-                TlsKeyMaterial keys = SelfSignedKeys.create();
-                ssl = sslContext(SslContextBuilder.forServer(keys.key(), keys.chain()), null);
+
+                ssl = sslContext(SslContextBuilder.forServer(new SelfSignedKeys()), null);
             }
             Server server =
                     build(new InetSocketAddress(host, port), ssl, mode != TlsMode.EXCLUSIVE)

@@ -130,9 +130,12 @@ final class DocumentFilePlanner {
             }
         }
         for (Path metadata : files.named("\\.meta(data)?\\.yml")) {
-draft.report.add(Section.NOT_MOVED, "Types and descriptions of an unpacked export; pass its zip file with --documents", files.name(metadata));
-}
-if (!readers.isEmpty()) {
+            draft.report.add(
+                    Section.NOT_MOVED,
+                    "Types and descriptions of an unpacked export; pass its zip file with --documents",
+                    files.name(metadata));
+        }
+        if (!readers.isEmpty()) {
             discoverFiles(namespaces);
         }
     }
