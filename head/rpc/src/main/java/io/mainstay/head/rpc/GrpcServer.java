@@ -80,8 +80,7 @@ public final class GrpcServer implements Head {
     private enum TlsMode {
         /// Only TLS if there is a certificate, and otherwise only plaintext.
         EXCLUSIVE,
-        OPTIONAL,
-        SELF_SIGNED
+        OPTIONAL
     }
 
     private final GrpcBudget budget;
@@ -139,7 +138,7 @@ public final class GrpcServer implements Head {
     public void listen(
             String id, String host, int port, @Nullable TlsKeyFiles tls, @Nullable Path clientCa)
             throws PortUnavailableException {
-        open(id, host, port, tls, clientCa, TlsMode.EXCLUSIVE);
+        open(id, host, port, tls, clientCa, TlsMode.EXCLUSIVE, null);
     }
 
     /// Opens a port that accepts both TLS and plaintext during a migration, for clients that cannot be given a second port.
@@ -154,7 +153,8 @@ public final class GrpcServer implements Head {
                 port,
                 context.tls(),
                 TlsSettings.clientCa(settings),
-                encryptedLike.acceptsPlaintext(settings) ? TlsMode.OPTIONAL : TlsMode.EXCLUSIVE);
+                encryptedLike.acceptsPlaintext(settings) ? TlsMode.OPTIONAL : TlsMode.EXCLUSIVE,
+                null);
     }
 
     /// Like [#listenOnOnePort], but also accepts TLS if the node has no certificate.
@@ -162,7 +162,14 @@ public final class GrpcServer implements Head {
             throws PortUnavailableException {
         int number = port.port(context.settings());
         if (context.tls() == null) {
-            open(port.id(), context.host(), number, null, null, TlsMode.SELF_SIGNED);
+            open(
+                    port.id(),
+                    context.host(),
+                    number,
+                    null,
+                    null,
+                    TlsMode.OPTIONAL,
+                    new SelfSignedKeys(context.platform().threads()));
         } else {
             listenOnOnePort(port.id(), context, port, number);
         }
@@ -174,7 +181,8 @@ public final class GrpcServer implements Head {
             int port,
             @Nullable TlsKeyFiles tls,
             @Nullable Path clientCa,
-            TlsMode mode)
+            TlsMode mode,
+            @Nullable SelfSignedKeys fallback)
             throws PortUnavailableException {
         try {
             SslContext ssl = null;
@@ -182,9 +190,9 @@ public final class GrpcServer implements Head {
                 ssl =
                         sslContext(
                                 SslContextBuilder.forServer(new RenewingKeyManager(tls)), clientCa);
-            } else if (mode == TlsMode.SELF_SIGNED) {
+            } else if (fallback != null) {
 
-                ssl = sslContext(SslContextBuilder.forServer(new SelfSignedKeys()), null);
+                ssl = sslContext(SslContextBuilder.forServer(fallback), null);
             }
             Server server =
                     build(new InetSocketAddress(host, port), ssl, mode != TlsMode.EXCLUSIVE)

@@ -1,6 +1,7 @@
 package io.mainstay.head.rpc;
 
 import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.platform.Threads;
 
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -33,9 +34,14 @@ final class SelfSignedKeys extends X509ExtendedKeyManager {
     private static final String KEY_TYPE = "EC";
     private static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
-    private final CompletableFuture<TlsKeyMaterial> material =
-            CompletableFuture.supplyAsync(
-                    () -> Generator.create(), Thread.ofVirtual().name("self-signed")::start);
+    private final CompletableFuture<TlsKeyMaterial> material;
+
+    SelfSignedKeys(Threads threads) {
+        material =
+                CompletableFuture.supplyAsync(
+                        () -> Generator.create(),
+                        task -> threads.startVirtual("self-signed", task));
+    }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
