@@ -146,6 +146,16 @@ public final class MainstayBenchCluster implements AutoCloseable {
         awaitStatus("balanced", "\"balanced\":true");
     }
 
+    /// Returns a number that every election raises.
+    long sumOfTerms() throws IOException, InterruptedException {
+        return Pattern.compile("\"term\":(\\d+)")
+                .matcher(callAdminApi("GET", "/api/v1/cluster", ""))
+                .results()
+                .mapToLong(term -> Long.parseLong(term.group(1)))
+                .reduce(Long::sum)
+                .orElseThrow();
+    }
+
     private void awaitStatus(String description, String expected)
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);

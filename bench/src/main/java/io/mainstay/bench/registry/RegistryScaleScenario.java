@@ -19,6 +19,7 @@ public record RegistryScaleScenario(
 
     private static final int SUBSCRIBERS = 1_000;
     private static final int PUSHED_SERVICES = 4;
+    private static final int MAX_PHASES = 8;
 
     /// The maxima over the nodes.
     ///
@@ -98,30 +99,51 @@ public record RegistryScaleScenario(
         double[] emptyHeap = load.during(false, () -> sample(size, heap));
         load.register(INSTANCES_PER_SERVICE);
         load.subscribe();
-        // The registrations may have overloaded the machine, and so caused elections.
-        load.during(
-                false,
-                () -> {
-                    cluster.awaitBalanced();
-                    return null;
-                });
+        // This comes first, because its full collections would otherwise pause the nodes in a later
+        // phase.
+        double heapBytes = max(load.during(false, () -> since(emptyHeap, heap)));
         // Also warms up the heartbeat path.
-        double handled = max(load.during(true, () -> rate(size, heartbeats, seconds / 3)));
+        double handled = max(load.during(true, () -> steadyRate(cluster, heartbeats)));
         double[] loadedCpu = load.during(true, () -> rate(size, cpu, 1));
         double[] idleCpu = load.during(false, () -> rate(size, cpu, 1));
-        double heapBytes = max(load.during(false, () -> since(emptyHeap, heap)));
-
         return new Usage(heapBytes, handled, max(since(idleCpu, node -> loadedCpu[node])));
+    }
+
+    /// Returns the rates of the first phase with balanced leaders and no election. Nodes that share
+    /// saturated cores lose leaderships, which other nodes then hold besides their own.
+    private double[] steadyRate(MainstayBenchCluster cluster, Gauge heartbeats) throws Exception {
+        for (int phase = 0; phase < MAX_PHASES; phase++) {
+            cluster.awaitBalanced();
+            long terms = cluster.sumOfTerms();
+            double[] rates = rate(cluster.nodes().size(), heartbeats, seconds / 3);
+            if (cluster.sumOfTerms() == terms) {
+                return rates;
+            }
+            System.out.printf(
+                    "Repeating a phase with elections, and %,.0f heartbeats/s%n", max(rates));
+        }
+        throw new IOException("Invalid run: every phase had elections");
     }
 
     /// Returns the growth per second at each node.
     private double[] rate(int size, Gauge gauge, int warmUpSeconds) throws Exception {
         TimeUnit.SECONDS.sleep(warmUpSeconds);
-        long start = System.nanoTime();
-        double[] before = sample(size, gauge);
+        // A busy node takes seconds to report, so each has its own interval.
+        long[] start = new long[size];
+        double[] before =
+                sample(
+                        size,
+                        node -> {
+                            double value = gauge.of(node);
+                            start[node] = System.nanoTime();
+                            return value;
+                        });
         TimeUnit.SECONDS.sleep(seconds);
-        double elapsed = (System.nanoTime() - start) / 1e9;
-        return Arrays.stream(since(before, gauge)).map(growth -> growth / elapsed).toArray();
+        return sample(
+                size,
+                node ->
+                        (gauge.of(node) - before[node])
+                                / ((System.nanoTime() - start[node]) / 1e9));
     }
 
     /// Uses several services, since the node may have a replica of some.
