@@ -148,12 +148,17 @@ public final class MainstayBenchCluster implements AutoCloseable {
 
     /// Returns a number that every election raises.
     long sumOfTerms() throws IOException, InterruptedException {
-        return Pattern.compile("\"term\":(\\d+)")
-                .matcher(callAdminApi("GET", "/api/v1/cluster", ""))
-                .results()
-                .mapToLong(term -> Long.parseLong(term.group(1)))
-                .reduce(Long::sum)
-                .orElseThrow();
+        long sum = 0;
+        for (int node = 0; node < nodes.size(); node++) {
+            sum +=
+                    Pattern.compile("\"term\":(\\d+)")
+                            .matcher(callAdminApi(node, "GET", "/api/v1/overview", ""))
+                            .results()
+                            .mapToLong(term -> Long.parseLong(term.group(1)))
+                            .reduce(Long::sum)
+                            .orElseThrow();
+        }
+        return sum;
     }
 
     private void awaitStatus(String description, String expected)
