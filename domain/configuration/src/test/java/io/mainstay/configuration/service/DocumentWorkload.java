@@ -189,20 +189,23 @@ final class DocumentWorkload implements SimWorkload {
                     (37 + host.node()) * MS,
                     () -> {
                         if (highestSeen < target) {
-                            read(this::increment);
+                            read(this::increment, () -> {});
                         }
                     });
         }
 
-        /// Behaves like a Nacos client, which compares again after a notification and after a reload.
+        /// Behaves like a Nacos client, which compares again after a notification and after a reload,
+        /// also a failed one.
         void listen(DocumentKey key, String md5) {
             loaded.put(key, md5);
             if (listener.listen(key, md5) == DocumentListener.Status.CHANGED) {
-                read(reader -> listen(key, md5Of(reader.resolve(key, client))));
+                read(
+                        reader -> listen(key, md5Of(reader.resolve(key, client))),
+                        () -> loop.execute(() -> listen(key, loaded.get(key))));
             }
         }
 
-        void read(Consumer<DocumentReader> then) {
+        void read(Consumer<DocumentReader> then, Runnable failed) {
             long seenBefore = highestSeen;
             pendingReads++;
             service.read(
@@ -217,7 +220,10 @@ final class DocumentWorkload implements SimWorkload {
                         highestSeen = Math.max(highestSeen, value);
                         then.accept(reader);
                     },
-                    _ -> pendingReads--);
+                    _ -> {
+                        pendingReads--;
+                        failed.run();
+                    });
         }
 
         void increment(DocumentReader reader) {
