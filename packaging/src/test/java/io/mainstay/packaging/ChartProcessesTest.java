@@ -87,6 +87,8 @@ class ChartProcessesTest {
                     :8761/eureka/apps/SHOP -d '{"instance": {"instanceId": "shop-1", "app": "SHOP", "hostName": "inside",
                       "ipAddr": "192.0.2.1", "status": "UP", "dataCenterInfo": {"name": "MyOwn"}}}'
                     """);
+            // Four nodes shard the registry, so an isolated one has only what its clients use.
+            inside.await(CURL + ":8761/eureka/apps | grep shop-1");
             pods.subList(1, 4).forEach(TestMachine::close);
             RenderedChart strict = RenderedChart.production(directory, "readiness=quorum");
             inside.await("(" + PodRunner.probes(strict, pods.getFirst()) + ") 2>&1 | grep 503");
