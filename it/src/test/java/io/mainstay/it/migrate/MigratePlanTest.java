@@ -201,6 +201,16 @@ class MigratePlanTest {
     }
 
     @Test
+    void unpackedExportOutsideTheProjectKeepsItsGroups(@TempDir Path export) throws IOException {
+        Files.writeString(export.resolve(".metadata.yml"), "metadata: []");
+        Files.writeString(
+                Files.createDirectory(export.resolve("pay")).resolve("rates.yml"), "a: 1");
+        assertThat(documents(shop.plan("--documents", export.toString())))
+                .contains("default/pay/rates.yml");
+        assertThat(shop.migrate("--documents", export.toString()).out()).contains(".metadata.yml");
+    }
+
+    @Test
     void otherDialectsAreRejectedAndReplaceTakesTheLaterRow() throws IOException {
         String row = " (data_id, group_id, content) VALUES ('a', 'G', '%s');\n";
         for (String start :

@@ -3,7 +3,6 @@ package io.mainstay.gateway.file;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
@@ -13,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reports what a route file may leave to the Java code of its application: access checks, and the
 /// controllers behind `forward:`.
@@ -23,8 +22,6 @@ final class MissingCodeReporter {
 
     /// Each forward is compared with every route.
     private static final int MAX_COMPARISONS = 5_000_000;
-
-    private static final Pattern DENIAL = Pattern.compile("\\b(respond|assert|error)\\b");
 
     private MissingCodeReporter() {}
 
@@ -39,37 +36,40 @@ final class MissingCodeReporter {
 
     private static void reportAccessChecks(
             Router router, List<Route> imported, FileDiagnostics diagnostics) {
-        List<String> open =
-                imported.stream()
-                        .filter(route -> !isGuarded(router, route.definition()))
-                        .map(Route::id)
-                        .toList();
+        List<String> open = new ArrayList<>();
+        List<String> scripted = new ArrayList<>();
+        for (Route route : imported) {
+            List<String> guards =
+                    Stream.concat(
+                                    router.plan().defaultFilters().stream(),
+                                    route.definition().filters().stream())
+                            .filter(FilterFactory::isGuard)
+                            .map(Clause::name)
+                            .toList();
+            if (!RouterBuilder.needsToken(router.settings(), route.definition())
+                    && guards.stream().allMatch("RequestScript"::equals)) {
+                (guards.isEmpty() ? open : scripted).add(route.id());
+            }
+        }
         String message =
                 "an import cannot see Java code: filters, security rules, routes and controllers in the application's classes do not move with this file";
         if (!open.isEmpty()) {
-            int listed = Math.min(open.size(), MAX_LISTED_ROUTES);
             message +=
-                    ". These routes admit every caller: %s%s. If code checked their callers, add RequireToken, ForwardAuth or RequestScript"
-                            .formatted(
-                                    String.join(", ", open.subList(0, listed)),
-                                    listed < open.size()
-                                            ? " and " + (open.size() - listed) + " more"
-                                            : "");
+                    ". These routes admit every caller: %s. If code checked their callers, add RequireToken, ForwardAuth or RequestScript"
+                            .formatted(list(open));
+        }
+        if (!scripted.isEmpty()) {
+            message +=
+                    ". These routes are open unless their RequestScript checks the caller: "
+                            + list(scripted);
         }
         diagnostics.note(0, message);
     }
 
-    private static boolean isGuarded(Router router, RouteDefinition route) {
-        return RouterBuilder.needsToken(router.settings(), route)
-                || router.plan().defaultFilters().stream().anyMatch(MissingCodeReporter::mayDeny)
-                || route.filters().stream().anyMatch(MissingCodeReporter::mayDeny);
-    }
-
-    /// A script that only changes the request checks nothing.
-    private static boolean mayDeny(Clause filter) {
-        return FilterFactory.isGuard(filter)
-                && (!filter.name().equals("RequestScript")
-                        || filter.args().values().stream().anyMatch(DENIAL.asPredicate()));
+    private static String list(List<String> ids) {
+        int listed = Math.min(ids.size(), MAX_LISTED_ROUTES);
+        return String.join(", ", ids.subList(0, listed))
+                + (listed < ids.size() ? " and " + (ids.size() - listed) + " more" : "");
     }
 
     private static void reportForwards(

@@ -57,6 +57,17 @@ class CustomFilterFilesTest {
     }
 
     @Test
+    void routeThatReliesOnAScriptIsReported() {
+        ReadResult result =
+                add(
+                        RoutePlan.EMPTY,
+                        "routes: [{id: tagged, uri: 'lb://a', filters: ['RequestScript=-- respond(401)']}]");
+
+        assertThat(result.problems()).isEmpty();
+        assertThat(result.notes().toString()).contains("tagged");
+    }
+
+    @Test
     void addedFileCannotDropOneOfTwoDefaultScripts() {
         RoutePlan current =
                 add(

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 /// in which an application looks for its name.
 final class DocumentFilePlanner {
     private static final String EXTENSIONS = "\\.(ya?ml|properties|json)";
+    private static final String METADATA = "\\.meta(data)?\\.yml";
     private static final Pattern SOURCE = Pattern.compile("(?:(?:([\\w.-]+)/)?([^/=]*)=)?(.+)");
 
     private final PlanDraft draft;
@@ -70,17 +71,32 @@ final class DocumentFilePlanner {
             return;
         }
         for (Path file : filesOf(path)) {
-            placed.add(file);
+            if (placed.add(file) && ProjectFiles.lowerName(file).matches(METADATA)) {
+                reportMetadata(file);
+            }
             if (file.equals(path)
                     || !ProjectFiles.lowerName(file).matches("(\\.|readme|license).*")) {
                 draft.addDocument(
                         new DocumentKey(
                                 namespace,
-                                group.isEmpty() ? DocumentKey.DEFAULT_GROUP : group,
+                                group.isEmpty() ? groupOf(file) : group,
                                 String.valueOf(file.getFileName())),
                         file);
             }
         }
+    }
+
+    private String groupOf(Path file) {
+        return isGroupName(file)
+                ? String.valueOf(ProjectFiles.directoryOf(file).getFileName())
+                : DocumentKey.DEFAULT_GROUP;
+    }
+
+    private void reportMetadata(Path file) {
+        draft.report.add(
+                Section.NOT_MOVED,
+                "Metadata of an unpacked export; types and descriptions move only from a zip file in --documents",
+                files.name(file));
     }
 
     private List<Path> filesOf(Path path) {
@@ -129,12 +145,7 @@ final class DocumentFilePlanner {
                         files.name(export));
             }
         }
-        for (Path metadata : files.named("\\.meta(data)?\\.yml")) {
-            draft.report.add(
-                    Section.NOT_MOVED,
-                    "Types and descriptions of an unpacked export; pass its zip file with --documents",
-                    files.name(metadata));
-        }
+        files.named(METADATA).stream().filter(placed::add).forEach(this::reportMetadata);
         if (!readers.isEmpty()) {
             discoverFiles(namespaces);
         }
@@ -192,8 +203,8 @@ final class DocumentFilePlanner {
     private boolean isGroupName(Path file) {
         Path directory = ProjectFiles.directoryOf(file);
         return directory.toString().endsWith("_GROUP")
-                || files.contains(directory.resolveSibling(".metadata.yml"))
-                || files.contains(directory.resolveSibling(".meta.yml"))
+                || Files.exists(directory.resolveSibling(".metadata.yml"))
+                || Files.exists(directory.resolveSibling(".meta.yml"))
                 || (directory.getNameCount() > files.root().getNameCount() + 1
                         && Files.isDirectory(directory.resolveSibling(DocumentKey.DEFAULT_GROUP)));
     }
