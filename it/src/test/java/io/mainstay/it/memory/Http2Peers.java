@@ -83,6 +83,7 @@ final class Http2Peers implements AutoCloseable {
                                 new ChannelInitializer<>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
+                                        connections.add(channel);
                                         channel.pipeline()
                                                 .addLast(
                                                         Http2FrameCodecBuilder.forServer()
