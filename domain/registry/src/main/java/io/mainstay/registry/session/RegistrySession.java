@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The registry session of one streaming client process. Calls come from its connection, in order;
@@ -32,7 +32,7 @@ public final class RegistrySession {
     private final RegistrySessionTerms terms;
 
     /// The registrations that the client has requested, by key. Guarded by this.
-    private final Map<InstanceKey, InstanceRegistration> desired = new TreeMap<>();
+    private final Map<InstanceKey, InstanceRegistration> desired = new LinkedHashMap<>();
 
     /// The number of pending changes by key. Such an instance may have no lease yet, so it is not
     /// reported as lost. Guarded by this.

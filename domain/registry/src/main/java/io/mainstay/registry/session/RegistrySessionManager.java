@@ -231,15 +231,17 @@ public final class RegistrySessionManager {
             ClientOrigin origin,
             boolean mayAdopt,
             Consumer<Result<Long>> done) {
-        Optional<RegisteredInstance> existing = findUnchanged(registration);
-        if (mayAdopt
-                && existing.isPresent()
-                && !needsOwnerStamp(existing.get(), registration)
+        RegisteredInstance existing = registry.instance(registration.key()).orElse(null);
+        if (existing == null) {
+            registry.register(registration, origin, done);
+        } else if (mayAdopt
+                && registration.matches(existing)
+                && !needsOwnerStamp(existing, registration)
                 && renew(registration.key(), origin)) {
-            done.accept(new Result.Applied<>(existing.get().revision()));
+            done.accept(new Result.Applied<>(existing.revision()));
         } else {
             registry.register(
-                    isBehindOtherClient(registration)
+                    isBehindOtherClient(existing, registration)
                             ? registration.withoutOwnerStamp()
                             : registration,
                     origin,
@@ -254,13 +256,10 @@ public final class RegistrySessionManager {
     }
 
     /// Timestamps order the changes of one client. Another client's clock must not prevent a takeover.
-    private boolean isBehindOtherClient(InstanceRegistration registration) {
-        return registry.instance(registration.key())
-                .filter(
-                        instance ->
-                                !instance.holder().equals(registration.holder())
-                                        && instance.ownerStampMs() > registration.ownerStampMs())
-                .isPresent();
+    private static boolean isBehindOtherClient(
+            RegisteredInstance existing, InstanceRegistration registration) {
+        return !existing.holder().equals(registration.holder())
+                && existing.ownerStampMs() > registration.ownerStampMs();
     }
 
     void cancel(InstanceKey key, Consumer<Result<Long>> done) {
