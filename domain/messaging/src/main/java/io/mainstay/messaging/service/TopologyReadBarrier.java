@@ -1,5 +1,6 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -135,6 +136,11 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
                                             + group.name()
                                             + " are not served by this node"));
         }
+    }
+
+    @Override
+    public GroupCommit groupCommit() {
+        return group.groupCommit();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -38,6 +39,12 @@ final class PublishProposalBatch implements Proposal.Completion {
     /// Whether it waits for the group's earlier batches, because other groups send the same chunk.
     boolean goesAlone;
 
+    /// Whether the group commit that it joined has started.
+    boolean isDue;
+
+    private int reportedMessages;
+    private int reportedBytes;
+
     private final List<PublishSink> sinks = new ArrayList<>(INITIAL_CAPACITY);
     private final List<PublishListener> listeners = new ArrayList<>(INITIAL_CAPACITY);
     private long[] sequences = new long[INITIAL_CAPACITY];
@@ -52,6 +59,20 @@ final class PublishProposalBatch implements Proposal.Completion {
         this.whenDone = whenDone;
         this.buffer = buffers.acquire(expectedBytes);
         this.proposal = new Proposal(Durability.LEADER_MEMORY, this, buffer);
+    }
+
+    /// Joins the next commit, or reports the messages that were added since.
+    void offerTo(GroupCommit commit, Runnable onDue) {
+        boolean hasJoined = reportedMessages > 0;
+        int moreMessages = proposal.count() - reportedMessages;
+        int moreBytes = proposal.bytes() - reportedBytes;
+        reportedMessages += moreMessages;
+        reportedBytes += moreBytes;
+        if (hasJoined) {
+            commit.onMoreCommands(moreMessages, moreBytes);
+        } else {
+            commit.join(moreMessages, moreBytes, onDue);
+        }
     }
 
     boolean fits(int bytes) {

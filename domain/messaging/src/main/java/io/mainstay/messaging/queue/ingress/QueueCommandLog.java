@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.ingress;
 
+import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 
@@ -23,6 +24,11 @@ public interface QueueCommandLog {
         return 0;
     }
 
+    /// See [RaftGroup#groupCommit].
+    default GroupCommit groupCommit() {
+        return GroupCommit.IMMEDIATE;
+    }
+
     /// See [RaftGroup#proposeFreeing].
     void proposeFreeing(Proposal proposal);
 
@@ -31,6 +37,11 @@ public interface QueueCommandLog {
             @Override
             public void propose(Proposal proposal) {
                 group.propose(proposal);
+            }
+
+            @Override
+            public GroupCommit groupCommit() {
+                return group.groupCommit();
             }
 
             @Override

@@ -32,6 +32,9 @@ public final class QueueIngress {
     /// written to disk, one being completed.
     private static final int MAX_IN_FLIGHT = 3;
 
+    /// After a batch of this many messages, the next one may linger.
+    private static final int MIN_PIPELINED_MESSAGES = 3;
+
     /// A larger command is split into chunks, so that proposals are well filled and none is too
     /// large.
     public static final int MAX_UNCHUNKED_BYTES = 900 << 10;
@@ -54,6 +57,7 @@ public final class QueueIngress {
     private @Nullable PublishProposalBatch openBatch;
     private int inFlight;
     private int lastBytes;
+    private int lastMessages;
     private boolean proposing;
 
     /// The number of batches created so far.
@@ -313,7 +317,7 @@ public final class QueueIngress {
                         ? 1
                         : MAX_IN_FLIGHT)) {
             PublishProposalBatch batch = fullBatches.poll();
-            if (batch == null) {
+            if (batch == null && openBatch != null && !linger(openBatch)) {
                 batch = openBatch;
                 openBatch = null;
             }
@@ -323,9 +327,30 @@ public final class QueueIngress {
             inFlight++;
             batch.writeDeferredChunk();
             lastBytes = batch.proposal.bytes();
+            lastMessages = batch.proposal.count();
             log.propose(batch.proposal, batch.newestQueue);
         }
         proposing = false;
+    }
+
+    /// Offers a batch of pipelined, durable messages to the group commit, and returns whether it must
+    /// wait for that. Otherwise a publisher that is slower than the disk would pay for a commit every
+    /// few messages: lingering saves about 30 % of the CPU time with Qpid JMS. The caller holds `lock`.
+    private boolean linger(PublishProposalBatch batch) {
+        if (batch.isDue
+                || batch.proposal.durability() == Durability.LEADER_MEMORY
+                || lastMessages < MIN_PIPELINED_MESSAGES) {
+            return false;
+        }
+        batch.offerTo(log.groupCommit(), () -> onCommitDue(batch));
+        return !batch.isDue;
+    }
+
+    private void onCommitDue(PublishProposalBatch batch) {
+        synchronized (lock) {
+            batch.isDue = true;
+            proposeBatches();
+        }
     }
 
     private void onBatchCompleted(long number) {
