@@ -35,6 +35,7 @@ public final class ClockKeeper implements AutoCloseable {
 
     private static final String FILE = "clock";
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration TRUSTED_TICK = Duration.ofMillis(500);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -103,7 +104,14 @@ public final class ClockKeeper implements AutoCloseable {
         tick(calls, peers.get(), meta);
         ticker =
                 platform.threads()
-                        .every("mainstay-clock", TICK, () -> tick(calls, peers.get(), meta));
+                        .every(
+                                "mainstay-clock",
+                                TICK,
+                                TRUSTED_TICK,
+                                () -> {
+                                    tick(calls, peers.get(), meta);
+                                    return trusted.getCount() > 0;
+                                });
     }
 
     /// Waits until the time is known, which takes a few seconds at most once `meta` has a leader.
@@ -126,7 +134,7 @@ public final class ClockKeeper implements AutoCloseable {
             time.acceptMinority();
         }
         if (!time.isTrusted() || now - polledAt >= POLL_NANOS) {
-            polledAt = now;
+            polledAt = now - Math.floorMod(now, POLL_NANOS);
             peers.forEach(node -> poll(calls, node));
         }
         RetentionClock.State state = time.retention().state();

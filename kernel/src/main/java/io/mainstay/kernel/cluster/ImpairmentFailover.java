@@ -59,11 +59,19 @@ public final class ImpairmentFailover {
             return;
         }
         boolean impaired = !impairments.apply(groups.nodeId()).isEmpty();
+        Map<List<Integer>, DiskQuorum> byVoters = new HashMap<>();
         for (RaftGroup group : groups.hosted()) {
             GroupStatus status = group.status();
             groups.setDiskQuorum(
                     status.id(),
-                    diskQuorum(groups.nodeId(), status.voters(), this::isServing, impairments));
+                    byVoters.computeIfAbsent(
+                            status.voters(),
+                            voters ->
+                                    diskQuorum(
+                                            groups.nodeId(),
+                                            voters,
+                                            this::isServing,
+                                            impairments)));
             if (impaired && status.role() == RaftGroup.Role.LEADER) {
                 transfer(status);
             } else {

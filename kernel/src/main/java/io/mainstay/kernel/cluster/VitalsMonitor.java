@@ -100,7 +100,7 @@ public final class VitalsMonitor implements LeaderFitness {
         long now = clock.nanoTime();
         worstLatenessNanos = Math.max(worstLatenessNanos, now - tickedAt - TICK.toNanos());
         tickedAt = now;
-        if (now - sampledAt >= SAMPLE_NANOS) {
+        if (now - sampledAt >= SAMPLE_NANOS - TICK.toNanos() / 2) {
             sample(now - sampledAt);
             sampledAt = now;
             List<Integer> others = List.copyOf(peerIds.get());

@@ -81,6 +81,16 @@ public interface RaftGroup {
     /// this call. Calls `failed` if that cannot be confirmed (no leader for two seconds).
     void awaitReadable(Runnable ready, java.util.function.Consumer<ProposalOutcome> failed);
 
+    /// Returns a number that grows whenever the [#status] or the applied state has changed, so that
+    /// periodic work can skip an idle replica. It is negative if that is not tracked. Any thread.
+    default long revision() {
+        return -1;
+    }
+
+    /// A callback of [#awaitReadable] that only passes work to another thread, and touches no state of
+    /// the apply thread. The driver may run it, which saves a wake-up.
+    interface Handoff extends Runnable {}
+
     /// Whether a read needs no [#awaitReadable], because this replica leads on a node without peers.
     default boolean isReadableNow() {
         return false;

@@ -13,9 +13,6 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.handler.timeout.IdleState;
-import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.handler.timeout.IdleStateHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +42,10 @@ final class OutboundPeerConnection {
 
     /// A new peer may need this long to start, to get its certificate or to learn of this node.
     private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
+
+    /// The delay after a stable connection has closed. A refusal starts a failover, and a process that
+    /// exits has closed its listener by then.
+    private static final long FIRST_RECONNECT_MS = 5;
 
     private final PeerLane lane;
     private final int node;
@@ -81,7 +82,8 @@ final class OutboundPeerConnection {
     private boolean starting = true;
 
     /// @param reads the raft message versions that the peer reads
-    private record Established(Channel channel, MessageVersions reads, int linkVersion) {}
+    private record Established(
+            Channel channel, MessageVersions reads, int linkVersion, LinkWatchdog watchdog) {}
 
     /// @param hello creates the hello that this node sends to the peer
     /// @param address a host name in it is resolved again before each attempt
@@ -136,21 +138,22 @@ final class OutboundPeerConnection {
             frame.release();
             return false;
         }
+        current.watchdog.onRequest();
         current.channel.writeAndFlush(frame, current.channel.voidPromise());
         return true;
     }
 
-    /// Lets a lane connect only while this connection [allows it][#hasExtraLanes]. Call before
+    /// Lets a lane connect only while this connection [supports it][#supports]. Call before
     /// either has started.
     void addExtraLane(OutboundPeerConnection extra) {
         extra.primary = this;
         extraLanes.add(extra);
     }
 
-    /// Whether the peer is connected and supports the extra lanes. Callable on any thread.
-    boolean hasExtraLanes() {
+    /// Whether the peer is connected and supports that link version. Callable on any thread.
+    boolean supports(int linkVersion) {
         Established current = established;
-        return current != null && current.linkVersion >= PeerHello.EXTRA_LANES_VERSION;
+        return current != null && current.linkVersion >= linkVersion;
     }
 
     private void resume() {
@@ -173,7 +176,7 @@ final class OutboundPeerConnection {
     }
 
     private void connect() {
-        suspended = primary != null && !primary.hasExtraLanes();
+        suspended = primary != null && !primary.supports(lane.minVersion());
         if (closed || suspended) {
             return;
         }
@@ -215,7 +218,7 @@ final class OutboundPeerConnection {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline().addLast(idleHandler());
+                                        channel.pipeline().addLast(newWatchdog());
                                         PeerTls tls = tlsSupplier.get();
                                         if (tls != null) {
                                             channel.pipeline()
@@ -235,12 +238,15 @@ final class OutboundPeerConnection {
                 });
     }
 
-    /// A bulk lane carries no requests, so it needs heartbeats even while responses arrive. The peer
-    /// would otherwise close it as idle.
-    private IdleStateHandler idleHandler() {
-        long intervalMs = limits.heartbeatInterval().toMillis();
-        long writerIdleMs = lane.kind() == PeerLane.Kind.RAFT_BULK ? 2 * intervalMs : 0;
-        return new IdleStateHandler(intervalMs, writerIdleMs, 0, TimeUnit.MILLISECONDS);
+    /// The lane for calls shows whether the peer is reachable, so it is always watched closely.
+    private LinkWatchdog newWatchdog() {
+        return new LinkWatchdog(
+                limits,
+                lane.equals(PeerLane.CALLS),
+                () ->
+                        LOG.info(
+                                "Closing the connection to {}: no response within the timeout",
+                                name.get()));
     }
 
     private void onConnectFailed(Throwable reason) {
@@ -272,7 +278,9 @@ final class OutboundPeerConnection {
             channel.close();
             return;
         }
-        established = new Established(channel, response.reads(), response.newest());
+        LinkWatchdog watchdog = channel.pipeline().get(LinkWatchdog.class);
+        watchdog.onEstablished();
+        established = new Established(channel, response.reads(), response.newest(), watchdog);
         extraLanes.forEach(extra -> extra.loop.execute(extra::resume));
         endStartupGrace();
         LOG.debug("Connected to {} on lane {}", name.get(), lane);
@@ -287,7 +295,7 @@ final class OutboundPeerConnection {
     private void resetBackoffIfStable(Channel channel) {
         Established current = established;
         if (current != null && current.channel == channel) {
-            backoffMs = limits.initialBackoff().toMillis();
+            backoffMs = FIRST_RECONNECT_MS;
             failureLogged = false;
         }
     }
@@ -304,7 +312,11 @@ final class OutboundPeerConnection {
     private void scheduleReconnect() {
         if (!closed) {
             loop.schedule(this::connect, backoffMs, TimeUnit.MILLISECONDS);
-            backoffMs = Math.min(2 * backoffMs, limits.maxBackoff().toMillis());
+            backoffMs =
+                    Math.clamp(
+                            2 * backoffMs,
+                            limits.initialBackoff().toMillis(),
+                            limits.maxBackoff().toMillis());
         }
     }
 
@@ -320,8 +332,6 @@ final class OutboundPeerConnection {
     }
 
     private final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> {
-
-        private int idleIntervals;
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -358,30 +368,6 @@ final class OutboundPeerConnection {
                         .formatted(response.from(), response.oldest(), response.newest());
             }
             return PeerTls.verifyPeer(channel, hello.apply(node).cluster(), node);
-        }
-
-        /// Sends a heartbeat on an idle connection, and closes it after the timeout.
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof IdleStateEvent idle && idle.state() == IdleState.WRITER_IDLE) {
-                if (established != null) {
-                    PeerFraming.sendHeartbeat(context);
-                }
-            } else if (event instanceof IdleStateEvent idle) {
-                idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
-                // A node that starts on a busy machine is slow to complete the handshake, and each
-                // aborted attempt costs it the same work again.
-                Duration timeout =
-                        established == null ? limits.handshakeTimeout() : limits.idleTimeout();
-                if (idleIntervals * limits.heartbeatInterval().toMillis() >= timeout.toMillis()) {
-                    LOG.info(
-                            "Closing the connection to {}: no response within the timeout",
-                            name.get());
-                    context.close();
-                } else if (established != null) {
-                    PeerFraming.sendHeartbeat(context);
-                }
-            }
         }
 
         @Override

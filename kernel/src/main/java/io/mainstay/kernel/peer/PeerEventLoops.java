@@ -21,8 +21,8 @@ final class PeerEventLoops implements AutoCloseable {
     PeerEventLoops(Threads threads, PeerThreads counts) {
         this.shards = counts.shards();
         this.calls = newLoop(threads, "mainstay-peer");
-        for (int shard = 0; shard < shards.size(); shard++) {
-            drivers.add(new RaftEventLoop(threads, shard));
+        for (int shard = 0; shard <= shards.keyspaceShard(); shard++) {
+            drivers.add(new RaftEventLoop(threads, shards.threadName("driver", shard)));
         }
         for (int i = 1; i <= counts.linkThreads(); i++) {
             links.add(newLoop(threads, "peer-link-" + i));
@@ -52,6 +52,7 @@ final class PeerEventLoops implements AutoCloseable {
             case CALLS, JOIN -> calls;
             case RAFT -> driver(ShardLayout.CONTROL_SHARD).eventLoop();
             case RAFT_DATA -> driver(shards.dataShard(lane.index() + 1)).eventLoop();
+            case RAFT_KEYS -> driver(shards.keyspaceShard()).eventLoop();
             case RAFT_BULK, FILES -> link(lane.index() + node);
             // A small machine has no core to spare for the handoff to another thread.
             case QUEUES -> links.size() > 1 ? link(node) : calls;

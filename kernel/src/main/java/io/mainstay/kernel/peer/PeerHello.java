@@ -39,10 +39,13 @@ record PeerHello(
     /// The range of link versions that this release supports.
     static final int MIN_VERSION = 1;
 
-    static final int MAX_VERSION = 2;
+    static final int MAX_VERSION = 3;
 
     /// The link version that added the [extra lanes][PeerLane#isExtra].
     static final int EXTRA_LANES_VERSION = 2;
+
+    /// The link version that added shared raft heartbeats and [PeerLane#RAFT_KEYS].
+    static final int SHARED_HEARTBEATS_VERSION = 3;
 
     /// The id of a node that has not joined yet.
     static final int NO_NODE = 0;

@@ -17,6 +17,7 @@ record PeerLane(Kind kind, int index) {
     static final PeerLane FILES = new PeerLane(Kind.FILES, 0);
     static final PeerLane JOIN = new PeerLane(Kind.JOIN, 0);
     static final PeerLane QUEUES = new PeerLane(Kind.QUEUES, 0);
+    static final PeerLane RAFT_KEYS = new PeerLane(Kind.RAFT_KEYS, 0);
 
     /// The max number of lanes that one member keeps open to another.
     static final int MAX_MEMBER_LANES =
@@ -38,6 +39,8 @@ record PeerLane(Kind kind, int index) {
         JOIN(4, 1),
         /// Calls of [CallKind#QUEUES], which carry messages.
         QUEUES(5, 1),
+        /// Raft frames of the keyspace shard.
+        RAFT_KEYS(6, 1),
         /// Raft frames of one data shard of the connecting node.
         RAFT_DATA(32, ShardLayout.MAX_DATA_SHARDS),
         /// Large responses to the raft requests of other lanes.
@@ -63,6 +66,7 @@ record PeerLane(Kind kind, int index) {
         }
         if (threads.linkThreads() > 0) {
             lanes.add(QUEUES);
+            lanes.add(RAFT_KEYS);
         }
         return lanes;
     }
@@ -82,6 +86,14 @@ record PeerLane(Kind kind, int index) {
 
     byte code() {
         return (byte) (kind.firstCode + index);
+    }
+
+    /// Returns the link version that added this lane.
+    int minVersion() {
+        if (kind == Kind.RAFT_KEYS) {
+            return PeerHello.SHARED_HEARTBEATS_VERSION;
+        }
+        return isExtra() ? PeerHello.EXTRA_LANES_VERSION : PeerHello.MIN_VERSION;
     }
 
     /// Whether the peer must support [PeerHello#EXTRA_LANES_VERSION].

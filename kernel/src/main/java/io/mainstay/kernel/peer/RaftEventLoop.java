@@ -1,7 +1,6 @@
 package io.mainstay.kernel.peer;
 
 import io.mainstay.kernel.group.transport.IoPoller;
-import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.platform.Threads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ManualIoEventLoop;
@@ -35,8 +34,8 @@ final class RaftEventLoop implements IoPoller, AutoCloseable {
     /// and parks instead.
     private volatile boolean used;
 
-    RaftEventLoop(Threads threads, int shard) {
-        threads.start(ShardLayout.threadName("driver", shard), this::run);
+    RaftEventLoop(Threads threads, String name) {
+        threads.start(name, this::run);
     }
 
     /// Returns the event loop for connections. It runs from the first call on.

@@ -85,7 +85,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         /// Does not fall back while the lane reconnects, because calls must stay in order.
         OutboundPeerConnection queueLane() {
             OutboundPeerConnection calls = lane(PeerLane.CALLS);
-            return calls.hasExtraLanes() ? lanes.getOrDefault(PeerLane.QUEUES, calls) : calls;
+            return calls.supports(PeerLane.QUEUES.minVersion())
+                    ? lanes.getOrDefault(PeerLane.QUEUES, calls)
+                    : calls;
         }
     }
 
@@ -312,7 +314,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     LaneHandler laneHandler(PeerLane lane) {
         return switch (lane.kind()) {
-            case RAFT, RAFT_DATA, RAFT_BULK -> raft;
+            case RAFT, RAFT_DATA, RAFT_KEYS, RAFT_BULK -> raft;
             case CALLS, QUEUES -> calls;
             case FILES -> files;
             case JOIN -> joins;
@@ -335,10 +337,34 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (peer == null || frame.remaining() > limits.frameBytes()) {
             return false;
         }
-        OutboundPeerConnection own =
-                peer.lane(PeerLane.ofShard(shards().linkShardOf(RaftFrame.groupOf(frame))));
-        return (own.reads() == null ? peer.lane(PeerLane.RAFT) : own)
-                .send(Unpooled.wrappedBuffer(frame));
+        return raftLane(peer, RaftFrame.groupOf(frame)).send(Unpooled.wrappedBuffer(frame));
+    }
+
+    /// Keys fall back to a data lane, and that to the control shard's.
+    private OutboundPeerConnection raftLane(Peer peer, int group) {
+        int shard = shards().shardOf(group);
+        if (shard == shards().keyspaceShard()) {
+            OutboundPeerConnection keys = peer.lanes.get(PeerLane.RAFT_KEYS);
+            if (keys != null && keys.reads() != null) {
+                return keys;
+            }
+            shard = shards().dataShard(group);
+        }
+        OutboundPeerConnection own = peer.lane(PeerLane.ofShard(shard));
+        return own.reads() == null ? peer.lane(PeerLane.RAFT) : own;
+    }
+
+    @Override
+    public boolean canReach(int node, int group) {
+        Peer peer = peers.get(node);
+        return peer != null && raftLane(peer, group).reads() != null;
+    }
+
+    @Override
+    public boolean sharesHeartbeats(int node) {
+        Peer peer = peers.get(node);
+        return peer != null
+                && peer.lane(PeerLane.RAFT).supports(PeerHello.SHARED_HEARTBEATS_VERSION);
     }
 
     @Override
@@ -442,7 +468,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     @Override
     public @Nullable IoPoller ioPoller(int shard) {
-        return shard == shards().keyspaceShard() ? null : loops.driver(shard);
+        return loops.driver(shard);
     }
 
     @Override

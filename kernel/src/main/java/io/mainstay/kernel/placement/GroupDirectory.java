@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
@@ -76,6 +77,7 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
 
     private volatile long freeBytes = -1;
     private volatile long copiedBytes;
+    private final AtomicBoolean hasOtherReplicas = new AtomicBoolean();
 
     /// Confined to the thread that ticks.
     private long nextReportAt;
@@ -224,6 +226,7 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
     @Override
     public void onAdded(RaftGroup replica) {
         hosted.put(replica.id(), new ReplicaMeter(replica, clock.nanoTime()));
+        hasOtherReplicas.set(true);
         replica.addListener(
                 new RaftGroup.LeadershipListener() {
                     @Override
@@ -239,24 +242,33 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
     @Override
     public void onRemoved(RaftGroup replica) {
         hosted.remove(replica.id());
+        hasOtherReplicas.set(true);
     }
 
     /// Samples the local replicas, and sends a report if one is due. Call it about ten times a
     /// second, from one thread at a time.
     public void tick() {
         long now = clock.nanoTime();
+        boolean isDue = now - nextReportAt >= 0;
+        boolean hasChanged = hasOtherReplicas.getAndSet(false);
         long copied = copiedBytes;
         for (ReplicaMeter meter : hosted.values()) {
-            copied += meter.sample(now);
+            boolean isActive = meter.pollActivity();
+            if (isActive || isDue) {
+                copied += meter.sample(now);
+            }
+            hasChanged |= isActive && meter.pollMembershipChange();
         }
         copiedBytes = copied;
-        boolean isDue = now - nextReportAt >= 0;
+
         if (isDue) {
-            nextReportAt = now + REPORT_INTERVAL_NANOS;
+            nextReportAt = now + REPORT_INTERVAL_NANOS - Math.floorMod(now, REPORT_INTERVAL_NANOS);
             freeBytes = usableBytes();
             received.keySet().retainAll(rpc.transport().others());
         }
-        report(isDue);
+        if (isDue || hasChanged) {
+            report(isDue);
+        }
     }
 
     private long usableBytes() {

@@ -2,6 +2,8 @@ package io.mainstay.kernel.placement;
 
 import io.mainstay.kernel.group.RaftGroup;
 
+import java.util.List;
+
 /// Measures the write rate of a local replica, and the bytes that it copies before it votes. One
 /// thread at a time samples, and any thread reads.
 final class ReplicaMeter {
@@ -13,6 +15,9 @@ final class ReplicaMeter {
     private long sampledAt;
     private long receivedBytes;
     private boolean hasVoted;
+    private long revision = -1;
+    private int leader = -1;
+    private List<Integer> voters = List.of();
     private volatile double bytesPerSecond;
 
     ReplicaMeter(RaftGroup replica, long nowNanos) {
@@ -42,6 +47,22 @@ final class ReplicaMeter {
         bytesPerSecond =
                 previous + (added / seconds - previous) * Math.min(1, seconds / AVERAGE_SECONDS);
         return 0;
+    }
+
+    /// Whether anything may have changed since the previous call.
+    boolean pollActivity() {
+        long before = revision;
+        revision = replica.revision();
+        return revision < 0 || revision != before;
+    }
+
+    /// Whether the leader or the voters have changed since the previous call.
+    boolean pollMembershipChange() {
+        ReplicaReport current = report();
+        boolean hasChanged = current.leader() != leader || !current.voters().equals(voters);
+        leader = current.leader();
+        voters = current.voters();
+        return hasChanged;
     }
 
     private boolean isVoter() {

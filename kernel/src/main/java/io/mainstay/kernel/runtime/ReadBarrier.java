@@ -56,7 +56,7 @@ public final class ReadBarrier {
         UNAVAILABLE
     }
 
-    private record Waiter(long sinceNanos, Consumer<Freshness> done) {}
+    private record Waiter(long sinceNanos, boolean isHandoff, Consumer<Freshness> done) {}
 
     private record Round(long startNanos, ArrayDeque<Waiter> waiters) {}
 
@@ -86,8 +86,17 @@ public final class ReadBarrier {
 
     /// Calls `done` once, on any thread, which may be the group's apply thread. It must not block.
     public void await(Consumer<Freshness> done) {
+        add(false, done);
+    }
+
+    /// Like [#await], for a callback that is as cheap as a [RaftGroup.Handoff].
+    public void awaitHandoff(Consumer<Freshness> done) {
+        add(true, done);
+    }
+
+    private void add(boolean isHandoff, Consumer<Freshness> done) {
         synchronized (this) {
-            next.add(new Waiter(clock.nanoTime(), done));
+            next.add(new Waiter(clock.nanoTime(), isHandoff, done));
         }
         startRound();
     }
@@ -122,15 +131,22 @@ public final class ReadBarrier {
     private void startRound() {
         RaftGroup group = replica.get();
         Round started;
+        boolean isHandoff = true;
         synchronized (this) {
             if (group == null || round != null || next.isEmpty()) {
                 return;
             }
             started = new Round(clock.nanoTime(), next);
+            for (Waiter waiter : next) {
+                isHandoff &= waiter.isHandoff;
+            }
             round = started;
             next = new ArrayDeque<>();
         }
-        group.awaitReadable(() -> onRoundEnd(started, true), _ -> onRoundEnd(started, false));
+        Runnable ready = () -> onRoundEnd(started, true);
+        group.awaitReadable(
+                isHandoff ? (RaftGroup.Handoff) ready::run : ready,
+                _ -> onRoundEnd(started, false));
     }
 
     private void onRoundEnd(Round ended, boolean isCurrent) {
@@ -160,6 +176,9 @@ public final class ReadBarrier {
     public void tick() {
         List<Waiter> expired = new ArrayList<>();
         synchronized (this) {
+            if (round == null && next.isEmpty()) {
+                return;
+            }
             long now = clock.nanoTime();
             if (round != null) {
                 moveExpired(round.waiters, now, expired);

@@ -33,6 +33,11 @@ public final class TimerTrigger implements RaftGroup.LeadershipListener {
 
     private long lastTick;
 
+    /// The next due time, and the [RaftGroup#revision] for which it holds.
+    private record Forecast(long revision, long dueMs) {}
+
+    private volatile Forecast forecast = new Forecast(-1, 0);
+
     /// @param grace zero if no client has a deadline to meet, as with delayed messages
     /// @param nextDueMs called on the group's apply thread; see [Timers#nextDueMs]
     /// @param fire proposes the command that fires the timers due at its time, and runs the given
@@ -69,13 +74,24 @@ public final class TimerTrigger implements RaftGroup.LeadershipListener {
             graceStartNanos = now;
         }
         lastTick = now;
-        if (leading && now - graceStartNanos >= graceNanos && pending.compareAndSet(false, true)) {
+        if (leading
+                && now - graceStartNanos >= graceNanos
+                && mayBeDue()
+                && pending.compareAndSet(false, true)) {
             group.execute(this::fireIfDue, this::onCompleted);
         }
     }
 
+    private boolean mayBeDue() {
+        Forecast known = forecast;
+        return known.revision < 0
+                || known.revision != group.revision()
+                || (known.dueMs != Long.MAX_VALUE && known.dueMs <= group.timeMs());
+    }
+
     private void fireIfDue() {
-        if (leading && nextDueMs.getAsLong() <= group.timeMs()) {
+        forecast = new Forecast(group.revision(), nextDueMs.getAsLong());
+        if (leading && forecast.dueMs <= group.timeMs()) {
             fire.accept(this::onCompleted);
         } else {
             onCompleted();

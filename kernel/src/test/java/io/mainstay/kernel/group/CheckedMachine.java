@@ -69,6 +69,15 @@ final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
                 member.id,
                 member.publishedOffsets[group],
                 appliedOffset);
+        // The driver serves reads by the applied offset.
+        SimChecker.require(
+                member.publishedOffsets[group] < 0
+                        || !member.hosts(group)
+                        || member.group(group).status().appliedOffset()
+                                <= member.publishedOffsets[group],
+                "group %d: node %d reports offsets as applied before it publishes them",
+                group,
+                member.id);
         machine.publish(appliedOffset);
         member.publishedOffsets[group] = appliedOffset;
     }

@@ -28,6 +28,24 @@ class RaftSimulationTest {
                 PlantedBug.NONE);
     }
 
+    /// Most faults hit groups that live on shared heartbeats.
+    @Test
+    void mostlyIdleGroupsLoseNothing() {
+        SimulationRunner.run(
+                "kernel RaftSimulationTest#mostlyIdleGroupsLoseNothing",
+                5,
+                3,
+                () ->
+                        FaultMix.allFaultsWith(
+                                mix -> {
+                                    mix.chaosMs = 30_000;
+                                    mix.opMs = 300;
+                                    mix.readShare = 0.5;
+                                }),
+                LedgerWorkload::new,
+                PlantedBug.NONE);
+    }
+
     @Test
     void followersWithFullDisksServeCurrentStateAndLoseNothing() {
         SimChecker.Counts total =

@@ -79,7 +79,7 @@ final class SimClients {
                 : Durability.QUORUM_FSYNC;
     }
 
-    private void propose(
+    void propose(
             SimNode member, Durability level, boolean submitted, int commands, Runnable applied) {
         List<Long> names = new ArrayList<>();
         PendingRequest asked = new PendingRequest(member, member.incarnation, nextNumber);

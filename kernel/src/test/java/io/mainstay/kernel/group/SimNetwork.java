@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ final class SimNetwork {
     private final int[][] disconnects;
 
     private final List<Sent> sent = new ArrayList<>();
+    final Map<Byte, Integer> framesByKind = new HashMap<>();
 
     SimNetwork(
             SimScheduler scheduler,
@@ -94,6 +96,11 @@ final class SimNetwork {
             @Override
             public MessageVersions versionsOf(int to) {
                 return SimNetwork.this.versionsOf(to);
+            }
+
+            @Override
+            public boolean sharesHeartbeats(int to) {
+                return to != mix.olderNode && from.id != mix.olderNode;
             }
 
             @Override
@@ -190,6 +197,10 @@ final class SimNetwork {
 
     /// An older node would drop a version that it does not support.
     private void checkVersion(int to, ByteBuffer frame) {
+        SimChecker.require(
+                to != mix.olderNode || frame.get(KIND_POSITION) < RaftFrame.HEARTBEAT_REQUEST,
+                "node %d got a frame of a later release",
+                to);
         if (frame.get(KIND_POSITION) == RaftFrame.REQUEST) {
             short api = frame.getShort(KIND_POSITION + 1);
             short version = frame.getShort(KIND_POSITION + 3);
@@ -230,6 +241,7 @@ final class SimNetwork {
 
     private void transmit(int from, int to, ByteBuffer frame) {
         counts.frames++;
+        framesByKind.merge(frame.get(KIND_POSITION), 1, Integer::sum);
         scheduler.mix(from * 31L + to);
         scheduler.mix(frame.getLong(0));
         scheduler.mix(frame.limit());

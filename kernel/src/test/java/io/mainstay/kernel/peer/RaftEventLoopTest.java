@@ -29,7 +29,7 @@ class RaftEventLoopTest {
         AtomicInteger asked = new AtomicInteger();
         AtomicInteger seen = new AtomicInteger();
         CompletableFuture<Integer> left = new CompletableFuture<>();
-        try (RaftEventLoop loop = new RaftEventLoop(new SystemThreads(), 0)) {
+        try (RaftEventLoop loop = new RaftEventLoop(new SystemThreads(), "mainstay-driver")) {
             loop.runDriver(
                     () -> {
                         for (seen.set(asked.get());

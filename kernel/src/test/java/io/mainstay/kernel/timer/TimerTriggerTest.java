@@ -22,6 +22,10 @@ class TimerTriggerTest {
             new TimerTrigger(group(), clock, Duration.ofSeconds(5), () -> nextDueMs, fired::add);
 
     /// Returns a fake group that only runs tasks immediately and reports the time.
+    private long revision = -1;
+
+    private int checks;
+
     private RaftGroup group() {
         return (RaftGroup)
                 Proxy.newProxyInstance(
@@ -29,7 +33,11 @@ class TimerTriggerTest {
                         new Class<?>[] {RaftGroup.class},
                         (self, method, arguments) -> {
                             if (method.getName().equals("execute")) {
+                                checks++;
                                 ((Runnable) arguments[0]).run();
+                            }
+                            if (method.getName().equals("revision")) {
+                                return revision;
                             }
                             return method.getName().equals("timeMs") ? clock.wallMs() : null;
                         });
@@ -40,6 +48,22 @@ class TimerTriggerTest {
             clock.advance(Duration.ofMillis(100));
             trigger.tick();
         }
+    }
+
+    @Test
+    void applyThreadIsWokenOnlyByAChangeOrADueTimer() {
+        revision = 1;
+        nextDueMs = clock.wallMs() + 20_000;
+        trigger.onLeadershipGained(1);
+        advance(Duration.ofSeconds(10));
+        assertThat(checks).isEqualTo(1);
+
+        revision++;
+        advance(Duration.ofSeconds(9));
+        assertThat(checks).isEqualTo(2);
+
+        advance(Duration.ofSeconds(1));
+        assertThat(checks).isEqualTo(3);
     }
 
     @Test

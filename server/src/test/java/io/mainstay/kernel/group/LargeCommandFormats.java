@@ -95,7 +95,7 @@ public final class LargeCommandFormats {
                                 f.isBody(), length, f.position(), f.chunk().duplicate()));
             }
             case Received f ->
-                    RaftFrame.decode(RaftFrame.readIndexRequest(GROUP, TERM, INCARNATION))
+                    RaftFrame.decode(RaftFrame.readIndexRequest(GROUP, TERM, INCARNATION, -1))
                             .payloadReceived(f.number(), f.bytes());
         };
     }

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.transport.HeldFetch;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.server.golden.GoldenFormat;
 
@@ -24,6 +25,14 @@ public final class RaftFormats {
                             FrameSample.class,
                             RaftFormats::encode,
                             RaftFormats::frame),
+                    GoldenFormat.of(
+                            "peer/raft-heartbeat",
+                            Heartbeat.class,
+                            value ->
+                                    RaftFrame.heartbeat(
+                                            RaftFrame.HEARTBEAT_RESPONSE,
+                                            List.of(value.first(), value.second())),
+                            RaftFormats::heartbeat),
                     GoldenFormat.of(
                             "peer/snapshot-request",
                             SnapshotRequest.class,
@@ -62,13 +71,18 @@ public final class RaftFormats {
 
     private record IndexRequest(Header header) implements FrameSample {}
 
+    private record IndexRequestWithTerm(Header header, int term) implements FrameSample {}
+
+    private record Heartbeat(HeldFetch first, HeldFetch second) {}
+
     private record IndexResponse(Header header, long index) implements FrameSample {}
 
     private static ByteBuffer encode(FrameSample value) {
         int group = value.header().group();
         int id = value.header().correlationId();
         long incarnation = value.header().incarnation();
-        RaftFrame request = RaftFrame.decode(RaftFrame.readIndexRequest(group, id, incarnation));
+        RaftFrame request =
+                RaftFrame.decode(RaftFrame.readIndexRequest(group, id, incarnation, -1));
         return switch (value) {
             case Vote f ->
                     RaftFrame.encode(
@@ -90,9 +104,16 @@ public final class RaftFormats {
                             f.freeing(),
                             proposal(f.command()));
             case Rejection f -> request.rejection(f.number(), f.refused());
-            case IndexRequest _ -> RaftFrame.readIndexRequest(group, id, incarnation);
+            case IndexRequest _ -> RaftFrame.readIndexRequest(group, id, incarnation, -1);
+            case IndexRequestWithTerm f ->
+                    RaftFrame.readIndexRequest(group, id, incarnation, f.term());
             case IndexResponse f -> RaftFrame.readIndexResponse(group, id, incarnation, f.index());
         };
+    }
+
+    private static Heartbeat heartbeat(ByteBuffer bytes) {
+        List<HeldFetch> fetches = HeldFetch.readAll(RaftFrame.decode(bytes).body());
+        return new Heartbeat(fetches.getFirst(), fetches.getLast());
     }
 
     private static FrameSample frame(ByteBuffer bytes) {
@@ -118,7 +139,10 @@ public final class RaftFormats {
             }
             case RaftFrame.PROPOSAL_REJECTED ->
                     new Rejection(header, body.getLong(), RaftFrame.readRejection(body));
-            case RaftFrame.READ_INDEX_REQUEST -> new IndexRequest(header);
+            case RaftFrame.READ_INDEX_REQUEST ->
+                    body.hasRemaining()
+                            ? new IndexRequestWithTerm(header, body.getInt())
+                            : new IndexRequest(header);
             case RaftFrame.READ_INDEX_RESPONSE -> new IndexResponse(header, body.getLong());
             default -> throw new IllegalArgumentException("frame kind " + frame.kind());
         };

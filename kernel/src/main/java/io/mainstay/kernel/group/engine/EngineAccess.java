@@ -29,6 +29,7 @@ import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.server.common.serialization.RecordSerde;
+import org.jspecify.annotations.Nullable;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -36,6 +37,7 @@ import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The only class that accesses non-public members of Kafka's raft engine. The constructor that
+/// Accesses non-public members of Kafka's raft engine. The constructor that
 /// takes a queue, a memory pool and a random source is package-private, and upstream defects
 /// need workarounds, such as [#rewindControlRecords]. An incompatible Kafka upgrade fails here.
 public final class EngineAccess {
@@ -130,7 +132,7 @@ public final class EngineAccess {
         }
     }
 
-    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+    static VarHandle field(Class<?> owner, String name, Class<?> type) {
         try {
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                     .findVarHandle(owner, name, type);
@@ -160,8 +162,23 @@ public final class EngineAccess {
         return replicaStates((Map<?, ?>) OBSERVER_STATES.get(leader));
     }
 
+    /// The leader's record of a voter or observer, or null. Driver thread only.
+    static LeaderState.@Nullable ReplicaState replicaState(LeaderState<?> leader, ReplicaKey key) {
+        if (((Map<?, ?>) OBSERVER_STATES.get(leader)).get(key)
+                instanceof LeaderState.ReplicaState observer) {
+            return observer;
+        }
+        return ((Map<?, ?>) VOTER_STATES.get(leader)).get(key.id())
+                                instanceof LeaderState.ReplicaState voter
+                        && (voter.replicaKey().directoryId().isEmpty()
+                                || voter.replicaKey().equals(key))
+                ? voter
+                : null;
+    }
+
+    @SuppressWarnings("unchecked") // both maps have such values
     private static List<LeaderState.ReplicaState> replicaStates(Map<?, ?> states) {
-        return states.values().stream().map(LeaderState.ReplicaState.class::cast).toList();
+        return new ArrayList<>((Collection<LeaderState.ReplicaState>) states.values());
     }
 
     /// Ids of the voters of the latest voter set in the log.
@@ -223,9 +240,14 @@ public final class EngineAccess {
             if (follower.leaderId() == candidate
                     || follower.epoch() == resignedTerm
                     || follower.hasFetchTimeoutExpired(nowMs)) {
-                HAS_FETCHED.setVolatile(follower, false);
+                forgetLeader(follower);
             }
         }
+    }
+
+    /// Makes a follower grant pre-votes until its next successful fetch.
+    static void forgetLeader(FollowerState follower) {
+        HAS_FETCHED.setVolatile(follower, false);
     }
 
     /// Whether this replica is the leader or has recently fetched from it. The leader id alone does

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 final class EngineClock implements Time {
 
     private final Clock clock;
-    private final int fetchTimeoutMs;
+
     private final IntSupplier timeoutFactor;
 
     /// Offset from the system's monotonic clock: the skipped time, minus the time lost by running
@@ -23,19 +23,21 @@ final class EngineClock implements Time {
 
     private long readAtNanos;
 
-    /// @param fetchTimeoutMs how long a follower waits for its leader
     /// @param timeoutFactor how many times slower than the system clock this clock runs, which
     ///     stretches all timeouts
-    EngineClock(Clock clock, int fetchTimeoutMs, IntSupplier timeoutFactor) {
+    EngineClock(Clock clock, IntSupplier timeoutFactor) {
         this.timeoutFactor = timeoutFactor;
         this.readAtNanos = clock.nanoTime();
         this.clock = clock;
-        this.fetchTimeoutMs = fetchTimeoutMs;
     }
 
-    /// Advances the clock by the fetch timeout, so that a follower stops waiting for its leader.
-    void skipFetchTimeout() {
-        offsetNanos += TimeUnit.MILLISECONDS.toNanos(fetchTimeoutMs);
+    /// Advances the clock, so that a timeout expires early.
+    void skip(long ms) {
+        offsetNanos += TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
+    boolean isSlowed() {
+        return timeoutFactor.getAsInt() > 1;
     }
 
     @Override

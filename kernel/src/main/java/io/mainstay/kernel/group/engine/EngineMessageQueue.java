@@ -31,9 +31,9 @@ final class EngineMessageQueue implements RaftMessageQueue {
         timeoutMs = 0;
     }
 
-    /// Whether a message is queued for the engine.
+    /// Whether a message or a wake-up has arrived since the last poll.
     boolean hasMessages() {
-        return !messages.isEmpty();
+        return wokenUp || !messages.isEmpty();
     }
 
     /// Whether the engine should be polled again immediately.

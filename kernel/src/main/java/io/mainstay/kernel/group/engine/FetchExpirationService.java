@@ -33,12 +33,15 @@ final class FetchExpirationService implements ExpirationService {
     public <T> CompletableFuture<T> failAfter(long timeoutMs) {
         CompletableFuture<T> future = new CompletableFuture<>();
         if (timeoutMs < Integer.MAX_VALUE) {
-            long length = TimeUnit.MILLISECONDS.toNanos(Math.max(1, timeoutMs));
-            long min = clock.nanoTime() + length / 4;
-            long deadline = min + length - Math.floorMod(min, length);
-            waiting.add(new Waiting(deadline, sequence++, future));
+            waiting.add(new Waiting(deadline(clock.nanoTime(), timeoutMs), sequence++, future));
         }
         return future;
+    }
+
+    static long deadline(long now, long timeoutMs) {
+        long length = TimeUnit.MILLISECONDS.toNanos(Math.max(1, timeoutMs));
+        long min = now + length / 4;
+        return min + length - Math.floorMod(min, length);
     }
 
     /// Expires the waits that are due; returns the nanoseconds until the next one.
@@ -49,13 +52,23 @@ final class FetchExpirationService implements ExpirationService {
                 if (first.deadline > now) {
                     return first.deadline - now;
                 }
-                first.future.completeExceptionally(
-                        new TimeoutException("no new data before the fetch timeout"));
+                first.expire();
             }
             waiting.remove();
         }
         return Long.MAX_VALUE;
     }
 
-    private record Waiting(long deadline, long sequence, CompletableFuture<?> future) {}
+    void expireAll() {
+        while (!waiting.isEmpty()) {
+            waiting.remove().expire();
+        }
+    }
+
+    private record Waiting(long deadline, long sequence, CompletableFuture<?> future) {
+        void expire() {
+            future.completeExceptionally(
+                    new TimeoutException("no new data before the fetch timeout"));
+        }
+    }
 }

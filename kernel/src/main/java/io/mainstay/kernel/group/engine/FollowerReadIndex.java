@@ -1,9 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.engine.ReadIndex.Read;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
+
+import org.apache.kafka.raft.KafkaRaftClient;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +21,16 @@ final class FollowerReadIndex {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LocalGroup group;
+    private final KafkaRaftClient<?> client;
     private final RaftOutbox outbox;
     private final long incarnation;
     private List<Read> inFlight = new ArrayList<>();
     private int requestId;
     private long requestedAt;
 
-    FollowerReadIndex(LocalGroup group, RaftOutbox outbox, long incarnation) {
+    FollowerReadIndex(
+            LocalGroup group, KafkaRaftClient<?> client, RaftOutbox outbox, long incarnation) {
+        this.client = client;
         this.group = group;
         this.outbox = outbox;
         this.incarnation = incarnation;
@@ -59,9 +63,15 @@ final class FollowerReadIndex {
         requestedAt = now;
         int leader = group.leader;
         if (leader >= 0 && leader != group.nodeId) {
+            // An observer may have replaced a voter of this node, whose votes it does not know.
+            var known = client.leaderAndEpoch();
+            int term =
+                    known.isLeader(leader) && EngineAccess.quorum(client).isVoter()
+                            ? known.epoch()
+                            : -1;
             outbox.sendRequest(
                     leader,
-                    RaftFrame.readIndexRequest(group.id, requestId, incarnation),
+                    RaftFrame.readIndexRequest(group.id, requestId, incarnation, term),
                     0,
                     () -> {});
         }
@@ -87,33 +97,7 @@ final class FollowerReadIndex {
         }
         long index = response.body().getLong();
         for (Read read : removeAll()) {
-            group.whenApplied(
-                    index - 1, read.ready(), reason -> read.failed().accept(unavailable(reason)));
+            read.serveAt(group, index);
         }
-    }
-
-    /// Handles a read index request from a follower that considers this replica the leader.
-    void onRequest(int node, RaftFrame frame) {
-        int id = frame.correlationId();
-        long from = frame.incarnation();
-        Runnable ready =
-                () -> {
-                    long index = group.applied + 1;
-                    group.runOnDriver(
-                            () ->
-                                    outbox.sendResponse(
-                                            node,
-                                            RaftFrame.readIndexResponse(group.id, id, from, index),
-                                            0));
-                };
-        if (group.leaderTerm >= 0) {
-            group.readRequests.add(
-                    new Read(
-                            group.clock.nanoTime() + ReadIndex.TIMEOUT_NANOS, ready, failed -> {}));
-        }
-    }
-
-    private static ProposalOutcome unavailable(String reason) {
-        return new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, reason);
     }
 }

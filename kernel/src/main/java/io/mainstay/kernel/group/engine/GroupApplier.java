@@ -159,8 +159,8 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         nextOffset = id.offset();
         lastEpoch = id.epoch();
         group.snapshotOffset = id.offset();
-        group.applied = nextOffset - 1;
         publish();
+        group.applied = nextOffset - 1;
     }
 
     /// Loads a leader's snapshot that the disk has no room for, unless the state is newer.
@@ -179,8 +179,8 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         entryBytes = state.entryBytes();
         nextOffset = remote.id.offset();
         lastEpoch = remote.id.epoch();
-        group.applied = nextOffset - 1;
         publish();
+        group.applied = nextOffset - 1;
         LOG.info(
                 "Raft group {} has loaded its leader's snapshot at offset {} into memory only",
                 group.name,
@@ -190,6 +190,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     /// Publishes the applied state. After a rebuild the old views remain until the applied offset
     /// has caught up with them, so readers never see the state go back.
     private void publish() {
+        group.revision.incrementAndGet();
         if (!largeCommandReader.isIncomplete()) {
             group.completePayloadsEnd = entryBytes;
         }

@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
 import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.HeldFetch;
 import io.mainstay.kernel.group.transport.RaftFrame;
 
 import org.apache.kafka.raft.BatchReader;
@@ -19,25 +20,18 @@ import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
-import org.apache.kafka.snapshot.SnapshotWriter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /// Drives the raft engine (`KafkaRaftClient`) of one group: appends proposals and polls it.
 /// Elections, votes and log replication are implemented in that Kafka class, not in Mainstay.
 /// Confined to the driver thread.
 public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
-
-    private static final Logger LOG = LoggerFactory.getLogger(GroupEngine.class);
 
     /// Max entry bytes of one batch; its last entry may exceed this. Other groups wait meanwhile.
     private static final int MAX_BATCH_BYTES = 1 << 20;
@@ -49,6 +43,10 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// Max time for which heartbeats postpone a poll. It bounds the delay of the engine's other
+    /// timers, and the age of an observer's status.
+    private static final long MAX_UNPOLLED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /// Interval at which throttled proposals check whether they may be appended.
     private static final long THROTTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -58,8 +56,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private final BatchMemoryPool memoryPool;
     private final EngineClock time;
     private final RaftFrameDispatcher peers;
-    private final JournalStateStore store;
-    private final SnapshotStore snapshots;
+    private final LogRetention retention;
     private final WorkSignal applySignal;
     private final ProgressSampler progress = new ProgressSampler();
     private final LargeCommandWriter largeCommandWriter;
@@ -68,24 +65,14 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     /// The time of the next refresh of the group's voter and leader status.
     private long nextStatusAt;
 
-    private long releaseTo = -1;
-    private long releaseWhenSynced;
-
-    /// Snapshots whose state is written, each waiting for a journal position to be synced, see
-    /// [io.mainstay.kernel.group.transport.HoldRules#snapshotSyncPosition].
-    private final Queue<PendingSnapshot> pendingSnapshots = new ArrayDeque<>();
+    /// Whether the engine has handled an event since that refresh.
+    private boolean isStatusStale;
 
     /// The offset after the last entry that may be applied once it is written, without a sync.
     private long memoryOnlyEnd;
 
     /// The journal position after this group's last record that needs a prompt sync.
     private long syncPosition;
-
-    /// The oldest journal position that this group's log needs, as last reported to the journal.
-    private long retainedFrom;
-
-    /// The end of the journal when the last snapshot was taken.
-    private long snapshotAt;
 
     GroupEngine(
             LocalGroup group,
@@ -103,8 +90,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         this.memoryPool = memoryPool;
         this.time = time;
         this.peers = peers;
-        this.store = store;
-        this.snapshots = snapshots;
+        this.retention = new LogRetention(group, client, store, snapshots);
         this.applySignal = applySignal;
         this.largeCommandWriter = new LargeCommandWriter(group.largeCommands().chunkBytes());
         this.nextPollAt = group.clock.nanoTime();
@@ -115,7 +101,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         return group;
     }
 
-    /// Runs one iteration; returns the nanoseconds until the next one is due.
+    /// Runs one iteration; returns the nanoseconds until the next one is due, apart from [#nextPollAt].
     ///
     /// @param throttled whether proposals must wait for the journal to catch up
     long tick(boolean throttled) {
@@ -143,30 +129,33 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             long forwarderWait = group.proposals.forwarder().tick();
             peers.forwardedProposals().expireUploads();
             resignIfOutdated();
-            long peersWait = peers.channel().tick();
+            long failoverWait = peers.channel().failover.tick(client);
+            long peersWait = Math.min(peers.channel().tick(), failoverWait);
             boolean paused = peers.membership().pausesAppends() || LogMarker.isPaused(group);
             boolean appended = !paused && !throttled && appendBatch();
+            if (peers.channel().heldFetches.hasAbandonedFetch()) {
+                peers.expirations().expireAll();
+            }
             long expiry = peers.expirations().expire();
             if (appended
                     || paused
+                    || failoverWait == 0
                     || queue.hasMessages()
                     || group.clock.nanoTime() - nextPollAt >= 0) {
                 nextPollAt = poll();
+                expiry = peers.expirations().expire();
             }
+            peersWait = Math.min(peersWait, peers.channel().heldFetches.tick(client));
             if (group.journal.endOf(group.id) > before && memoryOnlyEnd == memoryBefore) {
                 syncPosition = group.journal.endOf(group.id);
             }
-            finishSnapshots();
-            rewriteIfIdle();
-            releasePayloadRecords();
-            releaseIfSynced();
+            retention.tick();
             long wait = Math.min(Math.min(peers.reads().tick(), expiry), forwarderWait);
             wait = Math.min(wait, peersWait);
-            wait = Math.min(wait, Math.max(0, nextPollAt - group.clock.nanoTime()));
-            if (paused) {
-                return Math.min(wait, IDLE_NANOS);
+            if (paused || peers.membership().isPreparing()) {
+                wait = Math.min(wait, IDLE_NANOS);
             }
-            if (group.proposals.isEmpty()) {
+            if (paused || group.proposals.isEmpty()) {
                 return wait;
             }
             return throttled || largeCommandWriter.isThrottled(group.applied)
@@ -206,7 +195,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// Whether this engine has work that is blocked on a sync of the journal.
     boolean isWaitingForSync() {
-        return releaseTo >= 0 || !pendingSnapshots.isEmpty() || peers.channel().isWaitingForSync();
+        return retention.isWaitingForSync() || peers.channel().isWaitingForSync();
     }
 
     /// Whether this group's records should be synced promptly.
@@ -223,21 +212,62 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
+    /// Returns the time at which the engine's timers need an iteration.
+    long nextPollAt() {
+        return nextPollAt;
+    }
+
+    HeldFetchTracker.@Nullable Sent heldFetch() {
+        return group.isFenced() ? null : peers.channel().heldFetches.sent();
+    }
+
+    /// Handles this group's part of a shared heartbeat, which needs no iteration.
+    void onHeartbeat(int node, boolean isRequest, HeldFetch fetch, long intervalNanos) {
+        if (group.isFenced()) {
+            return;
+        }
+        HeldFetchTracker fetches = peers.channel().heldFetches;
+        try {
+            long committed = group.log.committedEnd();
+            if (isRequest) {
+                long sinceMs =
+                        time.milliseconds() - TimeUnit.NANOSECONDS.toMillis(intervalNanos) * 3 / 2;
+                if (fetches.onHeartbeat(client, node, fetch)
+                        && !EngineRenewals.hasLateVoter(client, group.nodeId, sinceMs)) {
+                    postponePoll(intervalNanos, isStatusStale);
+                }
+            } else if (fetches.onConfirmed(client, node, fetch)) {
+                group.hasLiveLeader = true;
+                signalCommitsFrom(committed);
+                postponePoll(intervalNanos, isStatusStale && group.log.committedEnd() == committed);
+            }
+        } catch (RuntimeException | Error e) {
+            group.fence("its raft engine", e);
+        }
+    }
+
+    /// Leaves the engine alone until a heartbeat is missed.
+    private void postponePoll(long intervalNanos, boolean needsStatus) {
+        long now = group.clock.nanoTime();
+        nextPollAt =
+                needsStatus || now - nextStatusAt >= MAX_UNPOLLED_NANOS
+                        ? now
+                        : now + 2 * intervalNanos;
+    }
+
     /// Handles the loss of the connection to `node`: in-flight requests will get no response.
     public void onDisconnected(int node) {
         if (!group.isFenced()) {
             peers.channel().onDisconnected(node);
             peers.forwarder().onDisconnected(node);
+            peers.channel().failover.onDisconnected(node);
         }
     }
 
-    /// Handles a refused connection, which suggests that the process of `node` has died. If it was
-    /// the leader, this follower starts an election immediately. Voters that still reach the leader
-    /// reject the pre-vote.
+    /// Handles a refused connection, which suggests that the process of `node` has died.
     public void onConnectionRefused(int node) {
-        if (!group.isFenced() && node == group.leader) {
-            time.skipFetchTimeout();
-            nextPollAt = group.clock.nanoTime();
+        if (!group.isFenced()) {
+            peers.channel().failover.onConnectionRefused(client, node);
         }
     }
 
@@ -385,7 +415,9 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             group.followers = progress.sample(client, group.nodeId, time.milliseconds());
             peers.membership().repair();
             nextStatusAt = now + STATUS_INTERVAL_NANOS;
+            isStatusStale = false;
         }
+        isStatusStale |= queue.hasMessages();
         long committed = group.log.committedEnd();
         do {
             queue.beginPoll();
@@ -397,135 +429,24 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             // acknowledges the new leader's writes, not with the next sample.
             group.hasLiveLeader = EngineAccess.hasLiveLeader(client, time.milliseconds());
         }
-        if (group.log.committedEnd() > committed
-                && group.log.positionAfter(committed)
-                        <= group.rules.visiblePosition(group.journal)) {
-            // The sync thread signals entries that are committed but not synced yet.
-            applySignal.markPending();
-        }
+        signalCommitsFrom(committed);
         long wait = Math.min(queue.timeoutMs(), TimeUnit.HOURS.toMillis(1));
         return group.clock.nanoTime()
                 + Math.max(IDLE_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, wait)));
     }
 
-    /// Called when a snapshot's state is durable. The snapshot is completed once its entries are
-    /// synced too.
+    private void signalCommitsFrom(long offset) {
+        if (group.log.committedEnd() > offset
+                && group.log.positionAfter(offset) <= group.rules.visiblePosition(group.journal)) {
+            // The sync thread signals entries that are committed but not synced yet.
+            applySignal.markPending();
+        }
+    }
+
+    /// See [LogRetention#onSnapshotWritten].
     void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
-        long position = group.log.positionAfter(id.offset() - 1);
-        pendingSnapshots.add(
-                new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));
+        retention.onSnapshotWritten(id, timeMs);
     }
-
-    private void finishSnapshots() {
-        for (PendingSnapshot first = pendingSnapshots.peek();
-                first != null && first.requiredPosition <= group.journal.synced();
-                first = pendingSnapshots.peek()) {
-            pendingSnapshots.remove();
-            finishSnapshot(first.id, first.timeMs);
-        }
-    }
-
-    /// Registers a snapshot whose state is durable with the engine, and releases the journal
-    /// records that it covers.
-    private void finishSnapshot(OffsetAndEpoch id, long timeMs) {
-        if (group.isFenced() || id.offset() < group.log.startOffset()) {
-            // A newer snapshot from the leader was installed meanwhile.
-            return;
-        }
-        try {
-            if (!writeManifest(id, timeMs)) {
-                return;
-            }
-            // Keep the log back to the previous snapshot for slightly lagging followers. A snapshot
-            // is much larger, and yields no replies for their forwarded proposals.
-            OffsetAndEpoch from = group.soleVoter ? id : snapshots.previous(id);
-            group.snapshotOffset = id.offset();
-            snapshotAt = group.journal.end();
-            deleteLogBefore(from);
-        } catch (IOException e) {
-            LOG.warn("Raft group {}: failed to delete an old snapshot", group.name, e);
-        } catch (RuntimeException | Error e) {
-            group.fence("completing a snapshot", e);
-        }
-    }
-
-    private void deleteLogBefore(OffsetAndEpoch snapshot) throws IOException {
-        long before = group.journal.end();
-        group.log.deleteBeforeSnapshot(snapshot);
-        store.rewrite();
-        scheduleRelease(before);
-        snapshots.deleteBefore(snapshot);
-    }
-
-    /// Returns false if the write failed. The log is then kept until a later snapshot succeeds.
-    private boolean writeManifest(OffsetAndEpoch id, long timeMs) {
-        var writer = client.createSnapshot(id, timeMs);
-        if (writer.isPresent()) {
-            try (SnapshotWriter<ByteBuffer> manifest = writer.get()) {
-                manifest.freeze();
-            } catch (UncheckedIOException e) {
-                LOG.warn(
-                        "Raft group {}: failed to write a snapshot manifest; keeping the log until the next snapshot: {}",
-                        group.name,
-                        e.toString());
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /// Keeps an idle group from retaining old segments while other groups fill the disk. If its log
-    /// start and election state records are far behind the journal's end, it rewrites them. It also
-    /// deletes the log prefix that it keeps for followers: once the journal has grown further, or at
-    /// once below the disk watermark, where the journal may never grow.
-    private void rewriteIfIdle() throws IOException {
-        long before = group.journal.end();
-        if (before - retainedFrom <= group.snapshotLogBytes || releaseTo >= 0) {
-            return;
-        }
-        if (group.log.startOffset() < group.snapshotOffset) {
-            if (before - snapshotAt <= group.snapshotLogBytes && !group.journal.isFull()) {
-                return;
-            }
-            deleteLogBefore(snapshots.latestFor(group.snapshotOffset));
-        } else if (group.log.isEmpty()
-                || retainedFrom == 0
-                || group.log.oldestPosition(before) - retainedFrom > group.snapshotLogBytes) {
-            // After a start, or after a leader's snapshot has replaced the log, nothing can be
-            // released until these records are rewritten.
-            group.log.writeStartRecord();
-            store.rewrite();
-            scheduleRelease(before);
-        }
-    }
-
-    /// @param position the journal position to release up to if the log has no batch
-    private void scheduleRelease(long position) {
-        // The group's start and election records were rewritten after this position. Payloads may
-        // retain older segments, which another rewrite would not free.
-        retainedFrom = group.log.oldestPosition(position);
-        releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(position));
-        releaseWhenSynced = group.journal.end();
-    }
-
-    /// Schedules a journal release after payloads were durably relocated or released. The commands
-    /// that released them may have been applied before they were synced.
-    private void releasePayloadRecords() {
-        if (releaseTo < 0 && group.payloadsReleased.getAndSet(false)) {
-            releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(retainedFrom));
-            releaseWhenSynced = group.journal.end();
-        }
-    }
-
-    /// Releases old records only once the records that replace them are durable.
-    private void releaseIfSynced() {
-        if (releaseTo >= 0 && group.journal.synced() >= releaseWhenSynced) {
-            group.journal.release(group.id, releaseTo);
-            releaseTo = -1;
-        }
-    }
-
-    private record PendingSnapshot(OffsetAndEpoch id, long timeMs, long requiredPosition) {}
 
     @Override
     public void handleCommit(BatchReader<ByteBuffer> reader) {

@@ -134,9 +134,7 @@ record GroupFactory(
                         platform.threads(),
                         schedulers.segments(),
                         snapshotFetchInFlight);
-        EngineClock time =
-                new EngineClock(
-                        platform.clock(), wiring.timeouts().fetchMs(), () -> wiring.timeoutFactor);
+        EngineClock time = new EngineClock(platform.clock(), () -> wiring.timeoutFactor);
         BatchMemoryPool memoryPool = new BatchMemoryPool();
         PeerChannel channel =
                 new PeerChannel(

@@ -14,8 +14,13 @@ public final class GroupRunner implements SnapshotServer.Replica {
     private static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /// Max time that an idle group is skipped. This bounds how late it notices changes that are not
-    /// signaled, such as journal growth.
-    private static final long MAX_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /// signaled.
+    private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// The same after the journal has grown by a [#GROWTH_DIVISOR]th of what a group may retain.
+    private static final long GROWN_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final int GROWTH_DIVISOR = 16;
 
     private final LocalGroup group;
     private final GroupRebuilder rebuilder;
@@ -25,7 +30,9 @@ public final class GroupRunner implements SnapshotServer.Replica {
 
     // Confined to the driver thread.
     private long dueAt;
-    private long idleUntil;
+    private long tickedAt;
+    private long journalEnd;
+    private boolean staysActive;
     private long lastAppendBytes;
 
     GroupRunner(
@@ -78,17 +85,22 @@ public final class GroupRunner implements SnapshotServer.Replica {
     /// Whether the driver may skip this group. Most groups are idle in most iterations, and polling
     /// all their components would cost as much as the work of the active ones.
     boolean isIdle(long now) {
-        return !group.active && now - idleUntil < 0;
+        boolean hasGrown =
+                group.journal.end() - journalEnd > group.snapshotLogBytes / GROWTH_DIVISOR;
+        return !staysActive
+                && !hasWork(now)
+                && now - tickedAt < (hasGrown ? GROWN_IDLE_NANOS : MAX_IDLE_NANOS);
     }
 
     /// Returns the time of the next iteration, unless an event comes first.
     long dueAt() {
-        return dueAt;
+        long pollAt = engine.nextPollAt();
+        return pollAt - dueAt < 0 && !group.isFenced() ? pollAt : dueAt;
     }
 
     /// Whether an event or a timer awaits the next iteration, rather than just a sync.
     boolean hasWork(long now) {
-        return group.active || now - dueAt >= 0;
+        return group.active || now - dueAt() >= 0;
     }
 
     /// Returns the log growth in the last iteration that had any.
@@ -99,14 +111,19 @@ public final class GroupRunner implements SnapshotServer.Replica {
     /// Runs one driver iteration for this group, see [GroupEngine#tick].
     void tick(long now, boolean throttled) {
         long before = group.log.appendedBytes();
+        boolean hadWork = hasWork(now);
         group.active = false;
         long wait = Math.min(Math.min(engine.tick(throttled), rebuilder.tick()), MAX_WAIT_NANOS);
         if (group.log.appendedBytes() > before) {
             lastAppendBytes = group.log.appendedBytes() - before;
         }
         dueAt = group.clock.nanoTime() + wait;
-        boolean staysActive = group.isFenced() || engine.needsSync();
-        idleUntil = staysActive ? now : now + Math.min(wait, MAX_IDLE_NANOS);
+        staysActive = group.isFenced() || engine.needsSync();
+        if (hadWork) {
+            group.revision.incrementAndGet();
+        }
+        tickedAt = now;
+        journalEnd = group.journal.end();
     }
 
     /// See [GroupApplier#applyCheapRound].

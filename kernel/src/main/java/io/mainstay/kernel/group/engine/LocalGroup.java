@@ -45,6 +45,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -94,6 +95,9 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// Whether an event occurred since the group's last driver iteration, see [GroupRunner#isIdle].
     volatile boolean active = true;
 
+    /// See [#revision()].
+    final AtomicLong revision = new AtomicLong();
+
     /// Whether this replica is the only voter. Written by the driver, with some delay.
     volatile boolean soleVoter = true;
 
@@ -114,7 +118,10 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     private volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
+
+    /// Set after the views are published, because the driver completes reads by it.
     volatile long applied = -1;
+
     volatile long snapshotOffset;
 
     /// The last offset that the views include. After a rebuild the state machines lag behind it for
@@ -482,6 +489,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
                     description,
                     e);
         }
+    }
+
+    @Override
+    public long revision() {
+        return revision.get();
     }
 
     @Override

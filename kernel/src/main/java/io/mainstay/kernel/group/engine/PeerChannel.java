@@ -76,6 +76,8 @@ final class PeerChannel implements NetworkChannel {
     private final BulkLink bulk;
     private final EngineClock time;
     private final CommitNotifyPolicy notifyPolicy;
+    final HeldFetchTracker heldFetches;
+    final FailoverTrigger failover;
 
     /// Responses whose delivery to the engine is delayed.
     private final Queue<DelayedResponse> delayedResponses = new ArrayDeque<>();
@@ -111,6 +113,8 @@ final class PeerChannel implements NetworkChannel {
         this.incarnation = incarnation;
         this.snapshotFetcher = snapshotFetcher;
         this.time = time;
+        this.heldFetches = new HeldFetchTracker(group, store, time);
+        this.failover = new FailoverTrigger(group, time);
         this.notifyPolicy = new CommitNotifyPolicy(group.info.kind());
     }
 
@@ -175,12 +179,14 @@ final class PeerChannel implements NetworkChannel {
                 && !isReadyForSnapshot(snapshot, id)) {
             snapshot.setMaxBytes(0);
         }
+        byte kind = heldFetches.onSending(id, request, incarnation);
         MessageVersions peerVersions = outbox.versionsOf(id);
         ByteBuffer frame;
         try {
             // The versions of an unreachable node are unknown. Use ours; the send will fail anyway.
             frame =
                     encode(
+                            kind,
                             request,
                             (peerVersions == null ? MessageVersions.SUPPORTED : peerVersions)
                                     .highestCommon(message.apiKey()));
@@ -216,25 +222,19 @@ final class PeerChannel implements NetworkChannel {
         int delayMs =
                 notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
         if (delayMs > 0) {
-            // This value makes the leader's engine not respond just to report a new high watermark.
-            partition.setHighWatermark(Long.MAX_VALUE);
+            partition.setHighWatermark(HeldFetchTracker.ANY_HIGH_WATERMARK);
             fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), delayMs));
         }
     }
 
     /// @param version -1 if the nodes have no version in common
     /// @throws UnsupportedVersionException also if the message uses a field that the version lacks
-    private ByteBuffer encode(RaftRequest.Outbound request, short version) {
+    private ByteBuffer encode(byte kind, RaftRequest.Outbound request, short version) {
         if (version < 0) {
             throw new UnsupportedVersionException("no version in common");
         }
         return RaftFrame.encode(
-                group.id,
-                RaftFrame.REQUEST,
-                version,
-                request.correlationId(),
-                incarnation,
-                request.data());
+                group.id, kind, version, request.correlationId(), incarnation, request.data());
     }
 
     private static RaftResponse.Inbound unreachable(RaftRequest.Outbound request) {
@@ -251,6 +251,7 @@ final class PeerChannel implements NetworkChannel {
     /// Fails the in-flight request to `node` after a disconnect, so that the engine retries or
     /// picks another node.
     void onDisconnected(int node) {
+        heldFetches.onRequestEnded(node);
         InFlightRequest pending = inFlight.remove(node);
         if (pending != null) {
             pending.future.complete(unreachable(pending.request));
@@ -266,6 +267,7 @@ final class PeerChannel implements NetworkChannel {
             return;
         }
         inFlight.remove(node);
+        heldFetches.onRequestEnded(node);
         ApiMessage message = ApiKeys.forId(frame.api()).messageType.newResponse();
         message.read(new ByteBufferAccessor(frame.body()), frame.version());
         if (message instanceof FetchResponseData fetched && namesEarlierReplica(fetched)) {
@@ -363,11 +365,7 @@ final class PeerChannel implements NetworkChannel {
             fetchOffsets.put(node, offset);
             group.replicationLatency.onFetch(
                     node, group.leaderTerm, offset, group.clock.nanoTime());
-            group.acks.onFetch(
-                    node, fetch.topics().get(0).partitions().get(0).lastFetchedEpoch(), offset);
-            if (offset >= Math.max(1, group.snapshotOffset)) {
-                group.fetchedAt.put(node, group.clock.nanoTime());
-            }
+            heldFetches.onFetch(node, frame, fetch);
         }
         if (message instanceof EndQuorumEpochRequestData end && end.leaderEndpoints().isEmpty()) {
             // A receiver that does not yet know the leader as a voter would have no address for it.
@@ -383,10 +381,12 @@ final class PeerChannel implements NetworkChannel {
                 Check.present(
                         client, "group %d: received a request before the engine started", group.id);
         if (message instanceof EndQuorumEpochRequestData end) {
+            heldFetches.onRequestEnded(node);
             resignedTerm =
                     Math.max(resignedTerm, end.topics().get(0).partitions().get(0).leaderEpoch());
         }
-        if (message instanceof VoteRequestData) {
+        if (message instanceof VoteRequestData vote) {
+            failover.onVoteRequest(vote);
             EngineAccess.forgetUnreachableLeader(engine, node, resignedTerm, time.milliseconds());
         }
         engine.handle(
@@ -400,6 +400,7 @@ final class PeerChannel implements NetworkChannel {
     }
 
     private void respond(int node, RaftFrame request, ApiMessage message) {
+        heldFetches.onResponded(node, request);
         ByteBuffer frame =
                 RaftFrame.encode(
                         group.id,

@@ -220,6 +220,11 @@ public final class QuorumMembership {
         return true;
     }
 
+    /// Whether a resignation waits for its listeners, with a deadline that [#pausesAppends] checks.
+    boolean isPreparing() {
+        return preparation != null;
+    }
+
     private record Preparation(
             int successor, int term, long deadline, CompletableFuture<?> ready) {}
 

@@ -16,7 +16,7 @@ record RaftFrameDispatcher(
 
     void dispatch(int node, RaftFrame frame) {
         switch (frame.kind()) {
-            case RaftFrame.REQUEST -> channel.onRequest(node, frame);
+            case RaftFrame.REQUEST, RaftFrame.HELD_FETCH -> channel.onRequest(node, frame);
             case RaftFrame.RESPONSE -> channel.onResponse(node, frame);
             case RaftFrame.LEADER_CHECK_REQUEST -> reads.onLeaderCheckRequest(node, frame);
             case RaftFrame.LEADER_CHECK_RESPONSE -> reads.onLeaderCheckResponse(node, frame);
@@ -30,7 +30,10 @@ record RaftFrameDispatcher(
                             frame.body().getLong(),
                             frame.correlationId(),
                             RaftFrame.readRejection(frame.body()));
-            case RaftFrame.READ_INDEX_REQUEST -> reads.followerReads().onRequest(node, frame);
+            case RaftFrame.READ_INDEX_REQUEST -> {
+                channel.heldFetches.notifyPromptly(node);
+                reads.onReadIndexRequest(node, frame);
+            }
             case RaftFrame.READ_INDEX_RESPONSE -> reads.followerReads().onResponse(frame);
             default ->
                     throw new IllegalArgumentException("unknown raft frame kind " + frame.kind());

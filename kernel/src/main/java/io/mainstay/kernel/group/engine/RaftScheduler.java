@@ -63,6 +63,7 @@ public final class RaftScheduler {
     public final WorkSignal syncSignal;
     public final WorkSignal applySignal = new WorkSignal();
     public final CommitLinger commitLinger;
+    final SharedHeartbeats heartbeats;
     private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
 
     /// Guarded by the driver's lock.
@@ -126,6 +127,9 @@ public final class RaftScheduler {
         this.hosted = hosted;
         this.onGroupReady = onGroupReady;
         this.outbox = new RaftOutbox(wiring.link(), shard, journal);
+        this.heartbeats =
+                new SharedHeartbeats(
+                        hosted, outbox, wiring.timeouts(), platform.clock().nanoTime());
         // No inline workers if other nodes wait for the driver. Nor for several data shards: an
         // event
         // loop would run them, and their syncs, one after another.
@@ -203,9 +207,7 @@ public final class RaftScheduler {
     }
 
     private String threadName(String role) {
-        return shard == wiring.shards().keyspaceShard()
-                ? "keyspace-" + role
-                : ShardLayout.threadName(role, shard);
+        return wiring.shards().threadName(role, shard);
     }
 
     long driverIteration() {
@@ -308,6 +310,9 @@ public final class RaftScheduler {
             wait = CONDITION_POLL_NANOS;
         }
         wait = Math.min(wait, tickOrder.tick(platform.clock().nanoTime()));
+        if (!wiring.isStandalone()) {
+            wait = Math.min(wait, heartbeats.tick(platform.clock().nanoTime()));
+        }
         relocator.tick();
         pool.segments().tick();
         try {

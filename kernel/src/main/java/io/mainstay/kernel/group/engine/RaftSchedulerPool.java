@@ -154,7 +154,7 @@ public final class RaftSchedulerPool {
         }
     }
 
-    /// Runs a short task once every driver with connections has begun a new iteration.
+    /// Runs a short task once every driver but that of the keyspace has begun a new iteration.
     public void runAfterAllDrivers(Runnable task) {
         AtomicInteger remaining = new AtomicInteger(shards.size());
         Runnable countDown =

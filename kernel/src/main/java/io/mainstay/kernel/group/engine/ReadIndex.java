@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
@@ -18,11 +19,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Linearizable reads without a log entry: the leader notes its high watermark, has a majority of
 /// the voters confirm that it still leads, and serves the read once that much is applied.
+///
+/// A round first asks only the majority that confirmed the previous one.
 ///
 /// One round is in flight at a time and serves all reads that arrived before it started. The engine
 /// has no high watermark until an entry of the leader's own term is committed; reads wait until
@@ -32,6 +37,9 @@ final class ReadIndex {
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_WAITING = HeapLimit.PENDING_READS.intValue();
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /// The time after which the voters that the previous round did not need are asked too.
+    private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final LocalGroup group;
     private final KafkaRaftClient<ByteBuffer> client;
@@ -43,6 +51,9 @@ final class ReadIndex {
     private final FollowerReadIndex followerReads;
     private @Nullable Round round;
     private int rounds;
+
+    /// The voters that confirmed the previous round.
+    private Set<Integer> responsive = Set.of();
 
     ReadIndex(
             LocalGroup group,
@@ -57,7 +68,7 @@ final class ReadIndex {
         this.outbox = outbox;
         this.rules = rules;
         this.incarnation = incarnation;
-        this.followerReads = new FollowerReadIndex(group, outbox, incarnation);
+        this.followerReads = new FollowerReadIndex(group, client, outbox, incarnation);
     }
 
     FollowerReadIndex followerReads() {
@@ -116,7 +127,10 @@ final class ReadIndex {
         startRound(term);
         completeIfConfirmed();
         retryIfDue();
-        return waiting.isEmpty() && round == null ? Long.MAX_VALUE : RETRY_NANOS;
+        if (round != null) {
+            return Math.max(0, round.retryAt - group.clock.nanoTime());
+        }
+        return waiting.isEmpty() ? Long.MAX_VALUE : RETRY_NANOS;
     }
 
     private void rejectOverload(Read read) {
@@ -146,13 +160,14 @@ final class ReadIndex {
                         new HashSet<>(Set.of(group.nodeId)));
         waiting.clear();
         round = started;
-        requestConfirmations(started);
+        requestConfirmations(
+                started, responsive.size() > 1 ? responsive::contains : _ -> true, HEDGE_NANOS);
     }
 
-    private void requestConfirmations(Round pending) {
-        pending.requestedAt = group.clock.nanoTime();
+    private void requestConfirmations(Round pending, IntPredicate isAsked, long retryNanos) {
+        pending.retryAt = group.clock.nanoTime() + retryNanos;
         for (int voter : voters()) {
-            if (!pending.confirmedBy.contains(voter)) {
+            if (isAsked.test(voter) && !pending.confirmedBy.contains(voter)) {
                 // The request reveals nothing that a power failure could undo, so it need not wait
                 // for a sync.
                 outbox.sendRequest(
@@ -166,8 +181,8 @@ final class ReadIndex {
     }
 
     private void retryIfDue() {
-        if (round != null && group.clock.nanoTime() - round.requestedAt >= RETRY_NANOS) {
-            requestConfirmations(round);
+        if (round != null && group.clock.nanoTime() - round.retryAt >= 0) {
+            requestConfirmations(round, _ -> true, RETRY_NANOS);
         }
     }
 
@@ -176,19 +191,53 @@ final class ReadIndex {
         if (confirmed == null) {
             return;
         }
-        List<Integer> current = voters.get();
-        long count = confirmed.confirmedBy.stream().filter(current::contains).count();
-        if (count >= rules.requiredConfirmations(current.size())) {
+        if (isMajority(confirmed.confirmedBy)) {
             round = null;
-            for (Read read : confirmed.reads) {
-                group.whenApplied(
-                        confirmed.index - 1,
-                        read.ready,
-                        reason ->
-                                read.failed.accept(
-                                        new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason)));
-            }
+            responsive = confirmed.confirmedBy;
+            confirmed.reads.forEach(read -> read.serveAt(group, confirmed.index));
             startRound(confirmed.term);
+        }
+    }
+
+    private boolean isMajority(Set<Integer> nodes) {
+        List<Integer> current = voters.get();
+        int count = 0;
+        for (Integer voter : current) {
+            count += nodes.contains(voter) ? 1 : 0;
+        }
+        return count >= rules.requiredConfirmations(current.size());
+    }
+
+    /// Handles a follower's request. It was sent after its reads began, so it confirms the term
+    /// that it names. Up to three voters need no other confirmation.
+    void onReadIndexRequest(int node, RaftFrame request) {
+        int term = leaderTerm();
+        if (term < 0 || group.leaderTerm < 0) {
+            return;
+        }
+        int id = request.correlationId();
+        long sender = request.incarnation();
+        LongConsumer respond =
+                index ->
+                        outbox.sendResponse(
+                                node, RaftFrame.readIndexResponse(group.id, id, sender, index), 0);
+        RaftGroup.Handoff ready =
+                () -> {
+                    // A rebuild may lower the applied offset before the task runs.
+                    long index = group.applied + 1;
+                    group.runOnDriver(() -> respond.accept(index));
+                };
+        Read read = new Read(group.clock.nanoTime() + TIMEOUT_NANOS, ready, _ -> {});
+        OptionalLong highWatermark = client.highWatermark();
+        int followerTerm = request.body().hasRemaining() ? request.body().getInt() : -1;
+        if (followerTerm != term
+                || highWatermark.isEmpty()
+                || !isMajority(Set.of(node, group.nodeId))) {
+            group.readRequests.add(read);
+        } else if (group.applied + 1 >= highWatermark.getAsLong()) {
+            respond.accept(highWatermark.getAsLong());
+        } else {
+            read.serveAt(group, highWatermark.getAsLong());
         }
     }
 
@@ -208,7 +257,9 @@ final class ReadIndex {
                 };
         waiting.removeIf(drop);
         followerReads.removeExpired(drop);
-        if (round != null && round.reads.stream().allMatch(read -> read.deadline - now <= 0)) {
+        if (round != null
+                && round.reads.getLast().deadline - now <= 0
+                && round.reads.stream().allMatch(read -> read.deadline - now <= 0)) {
             failEach(round.reads, timedOut);
             round = null;
         }
@@ -248,12 +299,27 @@ final class ReadIndex {
         if (round != null
                 && response.incarnation() == incarnation
                 && response.correlationId() == round.id
-                && response.api() == 1) {
+                && response.api() == 1
+                && !isMajority(round.confirmedBy)) {
             round.confirmedBy.add(node);
         }
     }
 
-    record Read(long deadline, Runnable ready, Consumer<ProposalOutcome> failed) {}
+    record Read(long deadline, Runnable ready, Consumer<ProposalOutcome> failed) {
+        /// Serves the read once all offsets before `index` are applied.
+        void serveAt(LocalGroup group, long index) {
+            if (ready instanceof RaftGroup.Handoff && group.applied + 1 >= index) {
+                group.runCallback("read callback", ready);
+            } else {
+                group.whenApplied(
+                        index - 1,
+                        ready,
+                        reason ->
+                                failed.accept(
+                                        new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason)));
+            }
+        }
+    }
 
     private static final class Round {
         final int id;
@@ -261,7 +327,7 @@ final class ReadIndex {
         final long index;
         final List<Read> reads;
         final Set<Integer> confirmedBy;
-        long requestedAt;
+        long retryAt;
 
         Round(int id, int term, long index, List<Read> reads, Set<Integer> confirmedBy) {
             this.id = id;

@@ -33,6 +33,7 @@ public final class SegmentMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentMaintenance.class);
     private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int POLLS_PER_CHECK = 10;
+    private static final int GROWTH_DIVISOR = 256;
 
     /// Segments are compacted while garbage exceeds their size divided by this, plus
     /// [SegmentPolicy#tailBytes]. Payloads that expire in order never get that far.
@@ -51,6 +52,7 @@ public final class SegmentMaintenance {
     private final LongAdder rewrittenBytes = new LongAdder();
     private final LongAdder repairs = new LongAdder();
     private volatile long pollAt;
+    private volatile long polledEnd;
 
     /// The replicas that are in service and use segments. Replaced under this object's lock.
     private volatile Map<SealingSource, Replica> replicas = Map.of();
@@ -94,7 +96,12 @@ public final class SegmentMaintenance {
     public void tick() {
         steps.pollSync();
         long now = steps.now();
-        if (now - pollAt >= 0) {
+        // Sealing is urgent only while the journal grows.
+        long end = steps.journal.end();
+        boolean hasGrown = end - polledEnd > steps.policy.tailBytes() / GROWTH_DIVISOR;
+        if (now - pollAt
+                >= (hasGrown ? 0 : steps.policy.checkInterval().toNanos() / POLLS_PER_CHECK)) {
+            polledEnd = end;
             pollAt =
                     now
                             + Math.min(

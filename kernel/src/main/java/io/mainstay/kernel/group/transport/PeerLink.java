@@ -63,6 +63,16 @@ public interface PeerLink {
         return null;
     }
 
+    /// Whether there is a connection for a group's requests to `node`. Any thread.
+    default boolean canReach(int node, int group) {
+        return versionsOf(node) != null;
+    }
+
+    /// Whether `node` responds to a [RaftFrame#HEARTBEAT_REQUEST]. Any thread.
+    default boolean sharesHeartbeats(int node) {
+        return false;
+    }
+
     /// Returns the link for bulk transfers.
     default BulkLink bulk() {
         return BulkLink.NONE;

@@ -11,6 +11,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /// A message between two replicas of a raft group, and its wire format.
 ///
@@ -66,6 +67,15 @@ public record RaftFrame(
     /// The leader's response to a chunk: proposal number (8), payload bytes received so far (4).
     public static final byte PAYLOAD_RECEIVED = 10;
 
+    /// Followers ask a node to confirm their [HeldFetch]es. The group field selects only the connection.
+    public static final byte HEARTBEAT_REQUEST = 11;
+
+    /// Leaders confirm [HeldFetch]es: after a [#HEARTBEAT_REQUEST], or to report a commit.
+    public static final byte HEARTBEAT_RESPONSE = 12;
+
+    /// A [#REQUEST] with a fetch that may be confirmed instead of getting an empty response.
+    public static final byte HELD_FETCH = 13;
+
     private static final int HEADER_BYTES = 21;
 
     /// Returns the group of an encoded frame, or 0 if it is truncated. Consumes nothing.
@@ -96,6 +106,14 @@ public record RaftFrame(
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + message.size(cache, version));
         writeHeader(frame, group, kind, message.apiKey(), version, correlationId, incarnation);
         message.write(new ByteBufferAccessor(frame), cache, version);
+        return frame.flip();
+    }
+
+    /// @param fetches not empty
+    public static ByteBuffer heartbeat(byte kind, List<HeldFetch> fetches) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + fetches.size() * HeldFetch.BYTES);
+        writeHeader(frame, fetches.getFirst().group(), kind, (short) 0, (short) 0, 0, 0);
+        fetches.forEach(fetch -> fetch.write(frame));
         return frame.flip();
     }
 
@@ -213,10 +231,13 @@ public record RaftFrame(
         return new ProposalOutcome.Rejected(reason, StandardCharsets.UTF_8.decode(body).toString());
     }
 
-    public static ByteBuffer readIndexRequest(int group, int requestId, long incarnation) {
-        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES);
+    /// @param term the term in which the sender follows the receiver, or -1 for a frame without a body.
+    ///     Releases up to 0.3 neither send nor read it
+    public static ByteBuffer readIndexRequest(
+            int group, int requestId, long incarnation, int term) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES);
         writeHeader(frame, group, READ_INDEX_REQUEST, (short) 0, (short) 0, requestId, incarnation);
-        return frame.flip();
+        return (term < 0 ? frame : frame.putInt(term)).flip();
     }
 
     /// @param index the read index: all offsets before it must be applied

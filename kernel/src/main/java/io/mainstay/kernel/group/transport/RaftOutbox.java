@@ -34,6 +34,16 @@ public final class RaftOutbox {
         return link.versionsOf(node);
     }
 
+    /// See [PeerLink#sharesHeartbeats].
+    public boolean sharesHeartbeats(int node) {
+        return link.sharesHeartbeats(node);
+    }
+
+    /// See [PeerLink#canReach].
+    public boolean canReach(int node, int group) {
+        return link.canReach(node, group);
+    }
+
     /// See [PeerLink#peers].
     public List<Integer> peers() {
         return link.peers();

@@ -9,8 +9,7 @@ import io.mainstay.kernel.group.GroupKind;
 /// `meta`, the services groups and the registry groups share the control shard. Their domains rely on that, and share
 /// state between these groups without locks.
 ///
-/// Groups with Redis keys run users' scripts, so they have their own shard. That shard starts on demand,
-/// and uses the connections of a data shard.
+/// Groups with Redis keys run users' scripts, so they have their own shard. Its scheduler starts on demand.
 ///
 /// @param dataShards the number of shards for all other groups; with 0 the control shard runs them
 public record ShardLayout(int dataShards) {
@@ -25,7 +24,7 @@ public record ShardLayout(int dataShards) {
                 dataShards);
     }
 
-    /// Returns the number of shards with connections, including the control shard.
+    /// Returns the number of shards without the keyspace shard.
     public int size() {
         return 1 + dataShards;
     }
@@ -35,11 +34,9 @@ public record ShardLayout(int dataShards) {
     }
 
     public int shardOf(int group) {
-        return GroupKind.holdsKeys(group) ? keyspaceShard() : linkShardOf(group);
-    }
-
-    /// Returns the shard whose connections carry a group's frames.
-    public int linkShardOf(int group) {
+        if (GroupKind.holdsKeys(group)) {
+            return keyspaceShard();
+        }
         return GroupKind.META.has(group)
                         || GroupKind.SERVICES.has(group)
                         || GroupKind.REGISTRY.has(group)
@@ -53,7 +50,10 @@ public record ShardLayout(int dataShards) {
     }
 
     /// Returns the name of a shard's thread.
-    public static String threadName(String role, int shard) {
+    public String threadName(String role, int shard) {
+        if (shard == keyspaceShard()) {
+            return "keyspace-" + role;
+        }
         return shard == CONTROL_SHARD ? "mainstay-" + role : "data-" + role + "-" + shard;
     }
 }

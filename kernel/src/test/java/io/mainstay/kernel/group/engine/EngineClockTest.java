@@ -15,7 +15,7 @@ class EngineClockTest {
     void runsSlowerByTheTimeoutFactorAndNeverJumps() {
         SimClock clock = new SimClock(0);
         AtomicInteger factor = new AtomicInteger(1);
-        EngineClock time = new EngineClock(clock, 1_000, factor::get);
+        EngineClock time = new EngineClock(clock, factor::get);
         long start = time.milliseconds();
 
         clock.advance(Duration.ofSeconds(1));
@@ -27,7 +27,7 @@ class EngineClockTest {
 
         factor.set(1);
         assertThat(time.milliseconds() - start).isEqualTo(1_500);
-        time.skipFetchTimeout();
+        time.skip(1_000);
         assertThat(time.milliseconds() - start).isEqualTo(2_500);
     }
 }
