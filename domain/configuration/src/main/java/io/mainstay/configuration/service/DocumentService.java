@@ -128,7 +128,7 @@ final class DocumentService implements Documents, NacosDefaultIdStore {
         if (known != null) {
             serve(known, ready, unavailable);
         } else {
-            barrier.await(
+            barrier.awaitHandoff(
                     freshness -> executor.execute(() -> serve(freshness, ready, unavailable)));
         }
     }

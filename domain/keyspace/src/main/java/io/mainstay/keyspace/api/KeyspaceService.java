@@ -28,6 +28,11 @@ public interface KeyspaceService {
     /// Returns this node's memory and the databases of all nodes, which may lag.
     KeyspaceStats localStats();
 
+    /// Returns only the used bytes of [#localStats].
+    default long localUsedBytes() {
+        return localStats().usedBytes();
+    }
+
     /// Returns stats that include every acknowledged write, or fails with an `IOException`. The
     /// memory is that of the fullest node.
     CompletableFuture<KeyspaceStats> stats();

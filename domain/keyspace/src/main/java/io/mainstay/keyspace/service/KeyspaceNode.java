@@ -276,15 +276,21 @@ final class KeyspaceNode {
         return present == null ? KeyspaceState.INITIAL : present.view();
     }
 
-    /// Passes the read barrier, and calls `done` on any thread with `OK` or an error.
+    /// Passes the read barrier, and calls `done` on any thread with `OK` or an error. It must only
+    /// pass work to another thread.
     void awaitCurrent(Consumer<Reply> done) {
+        awaitCurrent(barrier::awaitHandoff, done);
+    }
+
+    private void awaitCurrent(
+            Consumer<Consumer<ReadBarrier.Freshness>> await, Consumer<Reply> done) {
         if (replica == null && !host.isFinalized()) {
             done.accept(ClusterErrors.NOT_FINALIZED);
         } else if (isDiverged()) {
             done.accept(ClusterErrors.DIVERGED);
         } else {
             host.requestGroup();
-            barrier.await(
+            await.accept(
                     freshness ->
                             done.accept(
                                     freshness == ReadBarrier.Freshness.CURRENT
@@ -299,7 +305,7 @@ final class KeyspaceNode {
 
     CompletableFuture<Reply> whenCurrent(Supplier<CompletableFuture<Reply>> action) {
         CompletableFuture<Reply> passed = new CompletableFuture<>();
-        awaitCurrent(passed::complete);
+        awaitCurrent(barrier::await, passed::complete);
         return passed.thenCompose(reply -> reply instanceof Reply.Failure ? passed : action.get());
     }
 

@@ -159,7 +159,12 @@ final class KeyspaceServer implements KeyspaceService {
 
     @Override
     public KeyspaceStats localStats() {
-        return statsOf(hosted.sum(view -> view.keyspace().usedBytes()), usage.recent());
+        return statsOf(localUsedBytes(), usage.recent());
+    }
+
+    @Override
+    public long localUsedBytes() {
+        return hosted.sum(view -> view.keyspace().usedBytes());
     }
 
     private KeyspaceStats statsOf(long usedBytes, ClusterUsage all) {

@@ -3,6 +3,7 @@ package io.mainstay.keyspace.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.StoredInput;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -121,6 +122,17 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     @Override
     public KeyspaceCommand decode(int version, ByteBuffer command) {
         return EncodedCommand.decode(KeyspaceCommand.CODEC, version, command);
+    }
+
+    @Override
+    public boolean isCheapToApply(ByteBuffer command) {
+        try {
+            return CheapCommands.isCheap(
+                    decode(FormatLevel.NEWEST, command.duplicate()), keyspace, memory.maxBytes());
+        } catch (RuntimeException _) {
+            // The apply thread reports a command of a later release.
+            return false;
+        }
     }
 
     @Override

@@ -31,7 +31,7 @@ final class RedisClientMonitor {
     }
 
     void tick() {
-        head.stats().sample(head.router().totalCalls(), head.keyspace().localStats().usedBytes());
+        head.stats().sample(head.router().totalCalls(), head.keyspace().localUsedBytes());
         head.stats().rejectedConnections = server.rejectedConnections();
         head.monitors().expire();
         if (head.connections().isEmpty()) {
