@@ -2,6 +2,7 @@ package io.mainstay.platform;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Starts named threads and periodic tasks. The simulation runs both on its single thread in
 /// virtual time.
@@ -23,6 +24,12 @@ public interface Threads {
     ///
     /// @param work returns whether it should be called again after `period`
     default Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
+        return every(name, period, () -> idle, work);
+    }
+
+    /// The same, with an idle interval that each call of `work` may change.
+    default Ticker every(
+            String name, Duration period, Supplier<Duration> idle, BooleanSupplier work) {
         Handle always =
                 every(
                         name,

@@ -14,6 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class TimerService {
     private static final Logger LOG = LoggerFactory.getLogger(TimerService.class);
 
+    private static final long MAX_GRID_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Clock clock;
 
     /// A task that is due within this time runs now, instead of a whole tick late.
@@ -60,12 +62,19 @@ public final class TimerService {
         return task;
     }
 
+    /// Returns the time of a periodic task's next call, rounded to its period or to a second. So the tasks
+    /// of all threads wake an idle CPU together, and their requests to a peer share packets.
+    public static long nextCall(long lastNanos, long periodNanos) {
+        long grid = periodNanos % MAX_GRID_NANOS == 0 ? MAX_GRID_NANOS : periodNanos;
+        return Math.floorDiv(lastNanos + periodNanos + grid / 2, grid) * grid;
+    }
+
     /// Runs the tasks that are due. Missed calls are not made up. One thread at a time.
     public void tick() {
         long now = clock.nanoTime();
         for (PeriodicTask task : tasks) {
             if (!task.cancelled && task.dueAt - now <= toleranceNanos) {
-                task.dueAt = now + task.periodNanos;
+                task.dueAt = nextCall(now, task.periodNanos);
                 try {
                     task.work.run();
                 } catch (RuntimeException e) {

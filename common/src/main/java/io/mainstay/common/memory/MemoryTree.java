@@ -64,8 +64,12 @@ public final class MemoryTree {
     /// Adapts the pools to the stored state, shrinks caches and wakes waiters. Call it periodically,
     /// without a lock.
     public void maintain() {
-        stores.forEach(StoreMemory::maintain);
-        pools.maintain(stateUsedBytes());
+        long usedBytes = 0;
+        for (StoreMemory store : stores) {
+            store.maintain();
+            usedBytes += store.recentUsedBytes();
+        }
+        pools.maintain(usedBytes);
     }
 
     /// Sets the smallest heap among the other nodes; `Long.MAX_VALUE` if none is known.

@@ -130,7 +130,9 @@ public final class StoreMemory {
 
     void maintain() {
         recentFurtherBytes = furtherBytes.getAsLong();
-        wasFull = recentUsedBytes() >= limitBytes();
+        long used = recentUsedBytes();
+        // A share is never below the minimum, and depends on every other store.
+        wasFull = used >= maxBytes() || (used >= tree.minimumBytes() && used >= shareBytes());
     }
 
     /// Whether the limit comes from the memory for stored state, and not from the store's own max.

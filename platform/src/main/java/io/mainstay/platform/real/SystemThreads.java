@@ -1,6 +1,7 @@
 package io.mainstay.platform.real;
 
 import io.mainstay.platform.Threads;
+import io.mainstay.platform.TimerService;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,6 +9,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Implements [Threads] with daemon platform threads and virtual threads.
 public final class SystemThreads implements Threads {
@@ -43,7 +45,8 @@ public final class SystemThreads implements Threads {
     }
 
     @Override
-    public Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
+    public Ticker every(
+            String name, Duration period, Supplier<Duration> idle, BooleanSupplier work) {
         PeriodicTask periodic = new PeriodicTask(name, period, idle, work);
         return new TickerHandle(
                 new ThreadHandle(platformThread(name, periodic), periodic::stop), periodic);
@@ -64,15 +67,15 @@ public final class SystemThreads implements Threads {
     private static final class PeriodicTask implements Runnable {
         private final String name;
         private final long period;
-        private final long idle;
+        private final Supplier<Duration> idle;
         private final BooleanSupplier work;
         private volatile boolean busy = true;
         private volatile boolean stopping;
 
-        PeriodicTask(String name, Duration period, Duration idle, BooleanSupplier work) {
+        PeriodicTask(String name, Duration period, Supplier<Duration> idle, BooleanSupplier work) {
             this.name = name;
             this.period = period.toNanos();
-            this.idle = idle.toNanos();
+            this.idle = idle;
             this.work = work;
         }
 
@@ -80,8 +83,9 @@ public final class SystemThreads implements Threads {
         public void run() {
             long last = System.nanoTime();
             while (!stopping) {
-                long interval = busy ? period : idle;
-                long wait = last + interval - System.nanoTime();
+                long interval = busy ? period : idle.get().toNanos();
+                long dueAt = TimerService.nextCall(last, interval);
+                long wait = dueAt - System.nanoTime();
                 if (wait > 0) {
                     LockSupport.parkNanos(wait);
                     continue;
@@ -92,7 +96,7 @@ public final class SystemThreads implements Threads {
                     busy = true;
                 }
                 // Missed calls are not made up.
-                last = Math.max(last + interval, System.nanoTime() - period);
+                last = Math.max(dueAt, System.nanoTime() - period);
             }
         }
 

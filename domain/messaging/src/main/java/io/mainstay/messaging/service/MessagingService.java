@@ -250,6 +250,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         dispatcher,
                         readBarrier);
         hosted.add(hostedGroup);
+        ticker.requestTick();
         Runnable listenToState =
                 () -> machine.setListener(group.isRemoved() ? null : dispatcher.newStateListener());
         Runnable attach =

@@ -17,9 +17,14 @@ final class QueueTicker implements AutoCloseable {
 
     private static final Duration IDLE_TICK = Duration.ofMillis(QueueDispatcher.IDLE_TICK_MS);
 
+    private static final Duration DORMANT_TICK = Duration.ofMillis(QueueDispatcher.DORMANT_TICK_MS);
+
     private final HostedQueueGroups hosted;
     private final QueueGroupRouter router;
     private volatile Threads.@Nullable Ticker ticker;
+
+    /// Confined to the ticker thread.
+    private boolean isDormant;
 
     QueueTicker(HostedQueueGroups hosted, QueueGroupRouter router) {
         this.hosted = hosted;
@@ -27,15 +32,22 @@ final class QueueTicker implements AutoCloseable {
     }
 
     void start(Threads threads) {
-        ticker = threads.every("mainstay-queue-timer", TICK, IDLE_TICK, this::tick);
+        ticker =
+                threads.every(
+                        "mainstay-queue-timer",
+                        TICK,
+                        () -> isDormant ? DORMANT_TICK : IDLE_TICK,
+                        this::tick);
     }
 
     /// Returns whether more work is due soon.
     private boolean tick() {
         boolean busy = false;
+        isDormant = true;
         for (HostedQueueGroup hostedGroup : hosted.all()) {
             hostedGroup.readBarrier().tick();
             busy |= hostedGroup.dispatcher().tick();
+            isDormant &= hostedGroup.dispatcher().isDormant();
         }
 
         busy |= router.tick();

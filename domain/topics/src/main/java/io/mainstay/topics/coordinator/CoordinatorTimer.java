@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
 final class CoordinatorTimer implements Timer {
 
     /// The maximum interval between calls of [#runDueTasks].
-    static final int IDLE_POLL_MS = 100;
+    static final int IDLE_POLL_MS = 500;
 
     private final Time time;
     private volatile Runnable wakeup = () -> {};

@@ -35,18 +35,16 @@ final class GroupAffinity {
 
     /// Moves the preference to the next group. Called every 100 ms.
     void rotate() {
-        int last = group;
-        List<Integer> led =
-                groups.entrySet().stream()
-                        .filter(each -> each.getValue().isLeader())
-                        .map(Map.Entry::getKey)
-                        .filter(GroupKind.DATA.ids(slots.get().groups())::contains)
-                        .toList();
-        group =
-                led.stream()
-                        .filter(id -> id > last)
-                        .findFirst()
-                        .orElse(led.isEmpty() ? NO_GROUP : led.getFirst());
+        List<Integer> eligible = GroupKind.DATA.ids(slots.get().groups());
+        int last = eligible.indexOf(group);
+        for (int step = 1; step <= eligible.size(); step++) {
+            int id = eligible.get((last + step) % eligible.size());
+            if (groups.get(id) instanceof TransactionGroup next && next.isLeader()) {
+                group = id;
+                return;
+            }
+        }
+        group = NO_GROUP;
     }
 
     /// Returns the first candidate that maps to the preferred group, or else an arbitrary one.

@@ -29,6 +29,7 @@ import java.util.List;
 public final class GrpcHead implements Head {
 
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration UNUSED_TICK = Duration.ofMillis(500);
 
     private final GrpcServer server;
     private final Handle ticker;
@@ -102,11 +103,13 @@ public final class GrpcHead implements Head {
                         .every(
                                 "mainstay-sessions",
                                 TICK,
+                                UNUSED_TICK,
                                 () -> {
                                     pending.tick();
                                     openStreams.tick();
                                     sessions.tick();
                                     redirector.tick();
+                                    return sessions.count() > 0;
                                 });
         GrpcHead head =
                 new GrpcHead(

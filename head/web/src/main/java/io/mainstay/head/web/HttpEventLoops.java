@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates the event loops for the HTTP listeners of one feature.
 public final class HttpEventLoops {
 
+    private static final long BLOCKED_CHECK_MS = 5_000;
+
     private HttpEventLoops() {}
 
     /// Starts one event loop per two cores, and at least one. The kernel's threads need the other
@@ -53,6 +55,7 @@ public final class HttpEventLoops {
                 .setWorkerPoolSize(4)
                 .setInternalBlockingPoolSize(2)
                 .setUseDaemonThread(true)
+                .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS)
                 // Avoid a cache directory in /tmp: Vert.x serves no files from the class path here.
                 .setFileSystemOptions(
                         new FileSystemOptions()

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /// Delivers the messages of one raft group's queues to consumers while this node is the group's
@@ -39,8 +40,13 @@ public final class QueueDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueDispatcher.class);
 
-    /// The maximum interval between ticks.
+    /// The maximum interval between ticks, unless the dispatcher is [dormant][#isDormant].
     public static final int IDLE_TICK_MS = 50;
+
+    public static final int DORMANT_TICK_MS = 500;
+
+    /// Keeps a light load from waking the ticker for each message.
+    private static final int TICKS_BEFORE_DORMANT = 20;
 
     /// The delay before a failed proposal or dead letter is retried.
     static final long RETRY_BACKOFF_MS = 100;
@@ -80,6 +86,9 @@ public final class QueueDispatcher {
     private long iterationMs;
 
     private volatile boolean removed;
+
+    /// The ticks since one was last needed.
+    private final AtomicInteger quietTicks = new AtomicInteger();
 
     public QueueDispatcher(RaftGroup group, QueueMachine machine, DispatcherContext context) {
         this.group = group;
@@ -384,6 +393,13 @@ public final class QueueDispatcher {
     ///     suffices, unless [DispatcherContext#requestTick] is called
     public boolean tick() {
         long now = nowMs();
+        // Count first, so that an iteration either is seen here or sees the dispatcher as dormant.
+        if (!isDormant()) {
+            quietTicks.incrementAndGet();
+        }
+        if (needsTicks(now)) {
+            quietTicks.set(0);
+        }
         boolean hasRequests = !inbox.isEmpty();
         if (timers.isDue(now) || iterationAfterMs <= now || hasRequests) {
             schedule();
@@ -393,6 +409,18 @@ public final class QueueDispatcher {
                 () -> group.isPermanentlyFenced() || context.hasRemoteLeader(group.id()));
         streamReplicas.tick(context.monotonicMs());
         return hasRequests || timers.isDue(now + IDLE_TICK_MS);
+    }
+
+    /// Whether a tick every [#DORMANT_TICK_MS] suffices. Any thread.
+    public boolean isDormant() {
+        return quietTicks.get() >= TICKS_BEFORE_DORMANT;
+    }
+
+    private boolean needsTicks(long now) {
+        return iterationAfterMs != Long.MAX_VALUE
+                || !inbox.isEmpty()
+                || timers.isDue(now + 2 * DORMANT_TICK_MS)
+                || streamReplicas.needsTicks();
     }
 
     /// Returns the queue and marks it dirty; `null` if it no longer exists. Apply thread only.
@@ -514,7 +542,8 @@ public final class QueueDispatcher {
             }
             republishPause.onIteration();
             flushOutboxes();
-            if (timers.isDue(nowMs() + IDLE_TICK_MS)) {
+            long now = nowMs();
+            if (timers.isDue(now + IDLE_TICK_MS) || (isDormant() && needsTicks(now))) {
                 context.requestTick();
             }
             if (more || isLeader() && !recovering && !inbox.isEmpty()) {

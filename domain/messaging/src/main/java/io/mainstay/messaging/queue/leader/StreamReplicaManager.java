@@ -288,6 +288,11 @@ final class StreamReplicaManager {
         }
     }
 
+    /// Any thread.
+    boolean needsTicks() {
+        return hasConsumers || !waits.isEmpty();
+    }
+
     /// A replica that is being removed is fenced too, but may still be in its last iteration.
     private boolean isStopped() {
         return group.isPermanentlyFenced() && !group.isRemoved();
