@@ -3,6 +3,7 @@ package io.mainstay.bench;
 import io.mainstay.bench.amqp.AmqpBench;
 import io.mainstay.bench.amqp.ProtocolBench;
 import io.mainstay.bench.coordination.CoordinationBench;
+import io.mainstay.bench.everyday.EverydayBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
@@ -32,6 +33,7 @@ import java.util.Optional;
                 "Benchmark Mainstay against comparable products and against minimal baseline servers.",
         mixinStandardHelpOptions = true,
         subcommands = {
+            EverydayBench.class,
             RegistryBench.class,
             ClusterBench.class,
             ScaleBench.class,
@@ -56,7 +58,10 @@ public final class Bench {
 
     public static void main(String[] args) {
         Optional<CpuSteal> before = CpuSteal.now();
-        int code = new CommandLine(new Bench()).execute(args);
+        int code =
+                new CommandLine(new Bench())
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .execute(args);
         before.flatMap(then -> CpuSteal.now().map(now -> now.percentSince(then)))
                 .filter(percent -> percent > 0)
                 .ifPresent(

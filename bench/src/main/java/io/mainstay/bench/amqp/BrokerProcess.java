@@ -1,20 +1,13 @@
 package io.mainstay.bench.amqp;
 
+import io.mainstay.bench.process.ListeningProcess;
 import io.mainstay.bench.registry.ProcessUsage;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /// A running broker on loopback: its process and child processes.
-interface BrokerProcess extends AutoCloseable {
-
-    /// Returns the AMQP port.
-    int port();
-
-    Process process();
-
-    @Override
-    void close();
+interface BrokerProcess extends ListeningProcess {
 
     /// Returns the resources that the process and its children have used since they started.
     default BrokerUsage usage() throws IOException {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param epmdPort the port of the Erlang port mapper (epmd), which RabbitMQ starts and [#close]
 ///     stops
-record RabbitMqProcess(int port, Process process, int epmdPort) implements BrokerProcess {
+public record RabbitMqProcess(int port, Process process, int epmdPort) implements BrokerProcess {
 
     /// The executable of Debian's package, unless the environment variable `RABBITMQ_PROGRAM` names
     /// another. Erlang must then be in the same directory or on the `PATH`. The command on the
@@ -31,7 +31,7 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
 
     private static final long START_TIMEOUT_SECONDS = 120;
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         return Files.isExecutable(PROGRAM);
     }
 
@@ -42,7 +42,7 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
 
     /// Starts a cluster. Its servers share one port mapper, which stops when the first of them is
     /// closed.
-    static List<RabbitMqProcess> startCluster(int size, Path directory)
+    public static List<RabbitMqProcess> startCluster(int size, Path directory)
             throws IOException, InterruptedException {
         int epmdPort = freePort();
         StringBuilder members =
@@ -113,6 +113,12 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         try (ServerSocket socket = new ServerSocket(0)) {
             return socket.getLocalPort();
         }
+    }
+
+    /// Stops in order all the same: epmd refuses to exit while a server is registered.
+    @Override
+    public void kill() {
+        close();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.bench.coordination;
 
+import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 
 import java.io.IOException;
@@ -9,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// An ensemble of three Apache ZooKeeper processes.
-final class ApacheZooKeeperEnsemble implements BenchEnsemble {
+public final class ApacheZooKeeperEnsemble implements BenchEnsemble {
 
     private final List<ServerProcess> servers = new ArrayList<>();
 
-    ApacheZooKeeperEnsemble(String java, String classpath, Path workDirectory)
+    public ApacheZooKeeperEnsemble(ServerJvm jvm, String classpath, Path workDirectory)
             throws IOException, InterruptedException {
         List<Integer> ports = new ArrayList<>();
         StringBuilder serverLines = new StringBuilder();
@@ -40,7 +41,7 @@ final class ApacheZooKeeperEnsemble implements BenchEnsemble {
                     admin.enableServer=false
                     %s"""
                             .formatted(ports.get(i - 1), data, serverLines));
-            List<String> command = ServerProcess.jvmCommand(java, classpath);
+            List<String> command = jvm.command(classpath);
             command.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
             command.add(config.toString());
             Path log = workDirectory.resolve("zookeeper-" + i + ".log");
@@ -50,6 +51,10 @@ final class ApacheZooKeeperEnsemble implements BenchEnsemble {
         for (ServerProcess server : servers) {
             RawZooKeeperClient.awaitSession(server.port());
         }
+    }
+
+    public List<ServerProcess> servers() {
+        return List.copyOf(servers);
     }
 
     @Override

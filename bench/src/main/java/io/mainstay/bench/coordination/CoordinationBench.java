@@ -2,6 +2,7 @@ package io.mainstay.bench.coordination;
 
 import io.mainstay.bench.changes.StandaloneZooKeeperLauncher;
 import io.mainstay.bench.process.RoundMedians;
+import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -148,7 +149,8 @@ public final class CoordinationBench implements Callable<Integer> {
         System.out.printf("%nthree servers%n");
         try (BenchEnsemble nodes = BenchEnsemble.ofNodes(java, serverClasspath, workDirectory);
                 BenchEnsemble zooKeepers =
-                        new ApacheZooKeeperEnsemble(java, benchClasspath, workDirectory)) {
+                        new ApacheZooKeeperEnsemble(
+                                ServerJvm.withFixedHeap(java), benchClasspath, workDirectory)) {
             new EnsembleThroughputScenario(seconds, warmUp, rounds).run(List.of(nodes, zooKeepers));
             for (int round = 0; round < rounds; round++) {
                 ZooKeeperFailoverScenario.run(nodes);

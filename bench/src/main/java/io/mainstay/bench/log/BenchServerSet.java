@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// One server, or the members of one cluster, measured together.
-record BenchServerSet(String name, List<ServerProcess> members) {
+public record BenchServerSet(String name, List<ServerProcess> members) {
 
     /// Starts one member of a cluster.
     interface Starter {

@@ -2,6 +2,7 @@ package io.mainstay.bench.log;
 
 import io.mainstay.bench.log.KafkaLoadClient.LoadResult;
 import io.mainstay.bench.process.RoundMedians;
+import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -142,11 +143,20 @@ public final class KafkaBench implements Callable<Integer> {
             if (!nodeOnly) {
                 servers.add(
                         KafkaBrokerLauncher.start(
-                                java, peerClasspath, workDirectory, count, false));
+                                ServerJvm.withFixedHeap(java),
+                                peerClasspath,
+                                workDirectory,
+                                count,
+                                false));
             }
             if (!nodeOnly && !noFlushing) {
                 servers.add(
-                        KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, true));
+                        KafkaBrokerLauncher.start(
+                                ServerJvm.withFixedHeap(java),
+                                peerClasspath,
+                                workDirectory,
+                                count,
+                                true));
             }
             List<KafkaLoadClient> clients = servers.stream().map(KafkaLoadClient::new).toList();
             for (KafkaLoadClient client : clients) {

@@ -1,5 +1,6 @@
 package io.mainstay.bench.log;
 
+import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 
 import java.io.IOException;
@@ -11,13 +12,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Starts Kafka with empty data directories; each member is broker and controller.
-final class KafkaBrokerLauncher {
+public final class KafkaBrokerLauncher {
 
     private KafkaBrokerLauncher() {}
 
     /// @param flushes whether the broker syncs each write before it acks, as a Mainstay node does
-    static BenchServerSet start(
-            String java, String classpath, Path workDirectory, int count, boolean flushes)
+    public static BenchServerSet start(
+            ServerJvm jvm, String classpath, Path workDirectory, int count, boolean flushes)
             throws IOException, InterruptedException {
         List<Integer> controllerPorts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -27,12 +28,12 @@ final class KafkaBrokerLauncher {
                 count,
                 index ->
                         startMember(
-                                java, classpath, workDirectory, controllerPorts, index, flushes));
+                                jvm, classpath, workDirectory, controllerPorts, index, flushes));
     }
 
     /// @param controllerPorts the controller port of each member
     private static ServerProcess startMember(
-            String java,
+            ServerJvm jvm,
             String classpath,
             Path workDirectory,
             List<Integer> controllerPorts,
@@ -62,7 +63,7 @@ final class KafkaBrokerLauncher {
                 controller.listener.names=CONTROLLER
                 inter.broker.listener.name=PLAINTEXT
                 log.dirs=%3$s
-                offsets.topic.replication.factor=1
+                offsets.topic.replication.factor=%8$d
                 offsets.topic.num.partitions=1
                 transaction.state.log.replication.factor=1
                 transaction.state.log.min.isr=1
@@ -76,8 +77,9 @@ final class KafkaBrokerLauncher {
                                 flushes ? "log.flush.interval.messages=1" : "",
                                 index + 1,
                                 voters,
-                                controllerPorts.size() / 2 + 1));
-        List<String> format = ServerProcess.jvmCommand(java, classpath);
+                                controllerPorts.size() / 2 + 1,
+                                controllerPorts.size()));
+        List<String> format = jvm.command(classpath);
         format.addAll(
                 List.of(
                         "kafka.tools.StorageTool",
@@ -95,7 +97,7 @@ final class KafkaBrokerLauncher {
         if (formatting.waitFor() != 0) {
             throw new IOException("Failed to format Kafka's storage: " + Files.readString(log));
         }
-        List<String> command = ServerProcess.jvmCommand(java, classpath);
+        List<String> command = jvm.command(classpath);
         // At the default level, Kafka logs a line for every partition.
         command.add(1, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         command.addAll(List.of("kafka.Kafka", settings.toString()));

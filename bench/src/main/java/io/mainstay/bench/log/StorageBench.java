@@ -1,6 +1,7 @@
 package io.mainstay.bench.log;
 
 import io.mainstay.bench.log.KafkaLoadClient.LoadResult;
+import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 import io.mainstay.bench.registry.ProcessUsage;
 
@@ -98,7 +99,12 @@ public final class StorageBench implements Callable<Integer> {
                 .measure();
         if (!nodeOnly) {
             new Run(
-                            KafkaBrokerLauncher.start(java, peerClasspath, work, 1, false)
+                            KafkaBrokerLauncher.start(
+                                            ServerJvm.withFixedHeap(java),
+                                            peerClasspath,
+                                            work,
+                                            1,
+                                            false)
                                     .members()
                                     .getFirst(),
                             "data",

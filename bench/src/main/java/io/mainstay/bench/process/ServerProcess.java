@@ -8,7 +8,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 /// @param command the command line that started it
 /// @param log the file that its output is appended to
 public record ServerProcess(String name, Process process, int port, List<String> command, Path log)
-        implements AutoCloseable {
+        implements ListeningProcess {
 
     private static final long START_TIMEOUT_SECONDS = 120;
     private static final int PROBE_MS = 100;
@@ -76,19 +75,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
 
     /// Returns the start of the JVM command line that all compared servers share.
     public static List<String> jvmCommand(String java, String classpath) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                java,
-                                "-Xms1g",
-                                "-Xmx1g",
-                                "-XX:+UseSerialGC",
-                                "--sun-misc-unsafe-memory-access=allow",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-cp",
-                                classpath));
-        command.addAll(1, BenchJvmFlags.forAllServers());
-        return command;
+        return ServerJvm.withFixedHeap(java).command(classpath);
     }
 
     public static int freePort() throws IOException {

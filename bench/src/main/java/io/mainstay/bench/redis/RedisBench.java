@@ -2,6 +2,7 @@ package io.mainstay.bench.redis;
 
 import io.mainstay.bench.process.RoundMedians;
 import io.mainstay.bench.process.ServerProcess;
+import io.mainstay.bench.registry.MainstayBenchCluster;
 import io.mainstay.bench.registry.ProcessUsage;
 
 import org.HdrHistogram.Histogram;
@@ -29,7 +30,8 @@ import java.util.stream.IntStream;
                 "Measure the Redis port with redis-benchmark, beside Valkey with appendfsync always.",
         mixinStandardHelpOptions = true)
 public final class RedisBench implements Callable<Integer> {
-    private static final List<String> SCENARIOS = List.of("commands", "memory", "snapshots");
+    private static final List<String> SCENARIOS =
+            List.of("commands", "memory", "snapshots", "cluster");
     private static final int WARM_UP_ROUNDS = 2;
     private static final int HOT_KEYS = 10_000;
     private static final int PIPELINE = 16;
@@ -56,7 +58,7 @@ public final class RedisBench implements Callable<Integer> {
     @Option(
             names = "--only",
             split = ",",
-            description = "Scenarios: commands, memory, snapshots (default: all)")
+            description = "Scenarios: commands, memory, snapshots, cluster (default: all)")
     private List<String> only = SCENARIOS;
 
     @Option(
@@ -76,6 +78,11 @@ public final class RedisBench implements Callable<Integer> {
             description = "Keys for memory and snapshots (default: ${DEFAULT-VALUE})")
     private int keys = 1_000_000;
 
+    @Option(
+            names = "--data-groups",
+            description = "Data groups of the three nodes in cluster (default: ${DEFAULT-VALUE})")
+    private int dataGroups = 8;
+
     @Override
     public Integer call() throws Exception {
         if (!SCENARIOS.containsAll(only) || rounds < 1 || requests < 1 || keys < 1) {
@@ -84,7 +91,9 @@ public final class RedisBench implements Callable<Integer> {
         }
         Path directory = Files.createTempDirectory("mainstay-bench");
         RedisLoad load = new RedisLoad(programs);
-        try (ServerProcess valkey = startValkey(load, directory);
+        try (ServerProcess valkey =
+                        ValkeyLauncher.start(
+                                load.program("valkey-server"), directory, "appendfsync always");
                 ServerProcess node =
                         ServerProcess.startNode(
                                 java,
@@ -94,6 +103,17 @@ public final class RedisBench implements Callable<Integer> {
                                 "redis-sentinel.enabled=false")) {
             if (only.contains("commands")) {
                 compareCommands(load, List.of(node, valkey));
+            }
+            if (only.contains("cluster")) {
+                try (var cluster =
+                        new MainstayBenchCluster(
+                                3,
+                                java,
+                                serverClasspath,
+                                directory.resolve("cluster"),
+                                "groups.data=" + dataGroups)) {
+                    new WaitingClientScenario(load, valkey, node, cluster).run(rounds, requests);
+                }
             }
             if (only.contains("memory") || only.contains("snapshots")) {
                 measureMemory(node, "live heap", () -> liveHeapBytes(node));
@@ -114,21 +134,6 @@ public final class RedisBench implements Callable<Integer> {
         }
         Utils.delete(directory.toFile());
         return 0;
-    }
-
-    private static ServerProcess startValkey(RedisLoad load, Path directory)
-            throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
-        Path config =
-                Files.writeString(
-                        directory.resolve("valkey.conf"),
-                        "bind 127.0.0.1\nport %d\ndir '%s'\nsave ''\nappendonly yes\nappendfsync always\n"
-                                .formatted(port, directory));
-        return ServerProcess.start(
-                "Valkey",
-                List.of(load.program("valkey-server"), config.toString()),
-                port,
-                directory.resolve("valkey.log"));
     }
 
     private static String call(ServerProcess server, String command) throws IOException {
@@ -164,7 +169,7 @@ public final class RedisBench implements Callable<Integer> {
                     double before = ProcessUsage.cpuSecondsWithoutJit(server.process().pid());
                     double rate =
                             load.run(
-                                    server,
+                                    server.port(),
                                     "-c 50 -r %d -P %d -n %d"
                                             .formatted(HOT_KEYS, workload.pipeline, count),
                                     List.of(workload.command.split(" ")));
@@ -224,7 +229,7 @@ public final class RedisBench implements Callable<Integer> {
         Histogram between = new Histogram(3);
         Process filler =
                 load.start(
-                        node,
+                        node.port(),
                         "-c 1 -n " + Integer.MAX_VALUE,
                         List.of("SET", "filler", "f".repeat(16 << 10)));
         try (var client = new InlineRedisClient(node)) {

@@ -2,8 +2,6 @@ package io.mainstay.bench.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mainstay.bench.process.ServerProcess;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -21,23 +19,21 @@ record RedisLoad(@Nullable Path programs) {
     }
 
     /// @param options separated by spaces
-    Process start(ServerProcess server, String options, List<String> command) throws IOException {
+    Process start(int port, String options, List<String> command) throws IOException {
         List<String> line =
-                new ArrayList<>(
-                        List.of(program("redis-benchmark"), "--csv", "-p", "" + server.port()));
+                new ArrayList<>(List.of(program("redis-benchmark"), "--csv", "-p", "" + port));
         line.addAll(List.of(options.split(" ")));
         line.addAll(command);
         return new ProcessBuilder(line).redirectErrorStream(true).start();
     }
 
     /// Returns the requests per second. An error reply fails the run.
-    double run(ServerProcess server, String options, List<String> command)
+    double run(int port, String options, List<String> command)
             throws IOException, InterruptedException {
-        Process process = start(server, options, command);
+        Process process = start(port, options, command);
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(
-                    "redis-benchmark failed against " + server.name() + ": " + output);
+            throw new IOException("redis-benchmark failed on port " + port + ": " + output);
         }
         return Double.parseDouble(output.lines().toList().getLast().split("\",\"", -1)[1]);
     }

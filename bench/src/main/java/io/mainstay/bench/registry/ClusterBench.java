@@ -1,12 +1,12 @@
 package io.mainstay.bench.registry;
 
 import io.mainstay.bench.amqp.ReplicatedQueueComparison;
+import io.mainstay.bench.process.ServerJvm;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +106,14 @@ public final class ClusterBench implements Callable<Integer> {
                 measureIdle(deployments);
             }
             if (isSelected("load")) {
-                deployments.add(startEurekaPeers(workDirectory));
+                deployments.add(
+                        new RegistryDeployment(
+                                "Spring Eureka, three peers",
+                                EurekaPeerLauncher.start(
+                                        ServerJvm.withPreTouchedHeap(java),
+                                        peerClasspath,
+                                        workDirectory,
+                                        CLUSTER_SIZE)));
                 measureLoad(deployments);
             }
             if (isSelected("queues")) {
@@ -132,42 +139,6 @@ public final class ClusterBench implements Callable<Integer> {
 
     private boolean isSelected(String scenario) {
         return only.isEmpty() || only.contains(scenario);
-    }
-
-    /// Each server replicates every heartbeat to the other two, as its client URL list specifies.
-    private RegistryDeployment startEurekaPeers(Path workDirectory)
-            throws IOException, InterruptedException {
-        List<Integer> ports = new ArrayList<>();
-        StringBuilder hostEntries = new StringBuilder("127.0.0.1 localhost\n");
-        List<String> urls = new ArrayList<>();
-        for (int i = 1; i <= CLUSTER_SIZE; i++) {
-            try (ServerSocket socket = new ServerSocket(0)) {
-                ports.add(socket.getLocalPort());
-            }
-            // A Eureka server mistakes a peer for itself if both have the same host name.
-            hostEntries.append("127.0.0.1 peer-").append(i).append(".test\n");
-            urls.add("http://peer-%d.test:%d/eureka/".formatted(i, ports.getLast()));
-        }
-        Path hosts = Files.writeString(workDirectory.resolve("hosts"), hostEntries);
-        List<RegistryTarget> servers = new ArrayList<>();
-        for (int i = 1; i <= CLUSTER_SIZE; i++) {
-            servers.add(
-                    RegistryTarget.startEureka(
-                            "peer " + i,
-                            java,
-                            List.of("-Djdk.net.hosts.file=" + hosts),
-                            peerClasspath,
-                            "io.mainstay.peer.EurekaPeer",
-                            ports.get(i - 1),
-                            List.of(
-                                    "--eureka.instance.hostname=peer-" + i + ".test",
-                                    "--eureka.client.register-with-eureka=true",
-                                    "--eureka.client.fetch-registry=true",
-                                    "--eureka.client.service-url.defaultZone="
-                                            + String.join(",", urls)),
-                            workDirectory.resolve("peer-" + i + ".log")));
-        }
-        return new RegistryDeployment("Spring Eureka, three peers", servers);
     }
 
     private void measureIdle(List<RegistryDeployment> deployments)

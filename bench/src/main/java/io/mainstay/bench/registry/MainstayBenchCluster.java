@@ -1,5 +1,7 @@
 package io.mainstay.bench.registry;
 
+import io.mainstay.bench.process.ServerJvm;
+
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -22,7 +24,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
     private static final Pattern ADMIN = Pattern.compile("\"http\"\\s*:\\s*\"([^\"]+)\"");
     private static final long READY_TIMEOUT_SECONDS = 300;
 
-    private final String java;
+    private final ServerJvm jvm;
     private final String classpath;
     private final Path workDirectory;
     private final List<String> commonSettings;
@@ -33,8 +35,14 @@ public final class MainstayBenchCluster implements AutoCloseable {
     public MainstayBenchCluster(
             int size, String java, String classpath, Path workDirectory, String... commonSettings)
             throws IOException, InterruptedException {
+        this(size, ServerJvm.withPreTouchedHeap(java), classpath, workDirectory, commonSettings);
+    }
+
+    public MainstayBenchCluster(
+            int size, ServerJvm jvm, String classpath, Path workDirectory, String... commonSettings)
+            throws IOException, InterruptedException {
         this.commonSettings = List.of(commonSettings);
-        this.java = java;
+        this.jvm = jvm;
         this.classpath = classpath;
         this.workDirectory = workDirectory;
         for (int i = 0; i < size; i++) {
@@ -71,7 +79,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
         settings.addAll(commonSettings);
         settings.add("peer.port=" + peerPorts.get(node));
         return RegistryTarget.startNode(
-                java,
+                jvm,
                 classpath,
                 Files.createDirectories(dataDirectory(node)),
                 workDirectory.resolve("node-" + (node + 1) + ".log"),

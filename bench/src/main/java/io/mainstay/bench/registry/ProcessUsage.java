@@ -34,9 +34,14 @@ public final class ProcessUsage {
     /// Like [#cpuSeconds(long)], less the time of a JVM's live compiler threads, which dominates a
     /// short run.
     public static double cpuSecondsWithoutJit(long pid) throws IOException {
-        double seconds = cpuSeconds(pid);
+        return cpuSeconds(pid) - jitSeconds(pid);
+    }
+
+    /// Returns the CPU time of a JVM's live compiler threads.
+    public static double jitSeconds(long pid) throws IOException {
+        double seconds = 0;
         for (var thread : cpuSecondsByThread(pid).entrySet()) {
-            seconds -= thread.getKey().isCompiler() ? thread.getValue() : 0;
+            seconds += thread.getKey().isCompiler() ? thread.getValue() : 0;
         }
         return seconds;
     }

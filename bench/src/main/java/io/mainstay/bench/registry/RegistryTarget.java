@@ -3,6 +3,8 @@ package io.mainstay.bench.registry;
 import io.mainstay.bench.changes.StandaloneZooKeeperLauncher;
 import io.mainstay.bench.process.BenchJvmFlags;
 import io.mainstay.bench.process.BenchPorts;
+import io.mainstay.bench.process.ListeningProcess;
+import io.mainstay.bench.process.ServerJvm;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +13,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -19,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param isRegistry whether it stores instances; false for the floor, which only responds
 /// @param streamPort the port of the streaming protocol; 0 if it has none
-record RegistryTarget(String name, boolean isRegistry, Process process, int port, int streamPort)
-        implements AutoCloseable {
+public record RegistryTarget(
+        String name, boolean isRegistry, Process process, int port, int streamPort)
+        implements ListeningProcess {
 
     private static final long START_TIMEOUT_SECONDS = 300;
 
@@ -56,8 +58,14 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
     static RegistryTarget startNode(
             String java, String classpath, Path data, Path log, String... settings)
             throws IOException, InterruptedException {
+        return startNode(ServerJvm.withPreTouchedHeap(java), classpath, data, log, settings);
+    }
+
+    static RegistryTarget startNode(
+            ServerJvm jvm, String classpath, Path data, Path log, String... settings)
+            throws IOException, InterruptedException {
         Path ready = data.resolve("ready.json");
-        List<String> command = new ArrayList<>(jvmCommand(java, classpath));
+        List<String> command = jvm.command(classpath);
         command.addAll(1, BenchJvmFlags.forNode(classpath));
         command.addAll(List.of("io.mainstay.server.Main", "start", "--data", data.toString()));
         command.addAll(BenchPorts.anyFreePorts());
@@ -84,7 +92,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
     static RegistryTarget startZooKeeper(String java, String classpath, Path data, Path log)
             throws IOException, InterruptedException {
         int port = freePort();
-        List<String> command = new ArrayList<>(jvmCommand(java, classpath));
+        List<String> command = ServerJvm.withPreTouchedHeap(java).command(classpath);
         command.addAll(
                 List.of(
                         StandaloneZooKeeperLauncher.class.getName(),
@@ -118,7 +126,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
     static RegistryTarget startFloor(
             String name, String java, String classpath, int responseBytes, Path log)
             throws IOException {
-        List<String> command = new ArrayList<>(jvmCommand(java, classpath));
+        List<String> command = ServerJvm.withPreTouchedHeap(java).command(classpath);
         command.addAll(List.of(FloorServer.class.getName(), Integer.toString(responseBytes)));
         Process process = new ProcessBuilder(command).redirectError(log.toFile()).start();
         var line = new java.io.ByteArrayOutputStream();
@@ -139,13 +147,21 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
             List<String> settings,
             Path log)
             throws IOException, InterruptedException {
-        return startEureka(name, java, List.of(), classpath, main, freePort(), settings, log);
+        return startEureka(
+                name,
+                ServerJvm.withPreTouchedHeap(java),
+                List.of(),
+                classpath,
+                main,
+                freePort(),
+                settings,
+                log);
     }
 
     /// @param flags extra JVM flags
     static RegistryTarget startEureka(
             String name,
-            String java,
+            ServerJvm jvm,
             List<String> flags,
             String classpath,
             String main,
@@ -153,7 +169,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
             List<String> settings,
             Path log)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(jvmCommand(java, classpath));
+        List<String> command = jvm.command(classpath);
         command.addAll(flags);
         command.add(main);
         command.add("--server.port=" + port);
@@ -170,25 +186,6 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
                 }
             }
         }
-    }
-
-    /// Returns the JVM command line that all servers of a run share. The whole heap is pre-touched,
-    /// so any later growth of the process is off-heap.
-    private static List<String> jvmCommand(String java, String classpath) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                java,
-                                "-Xms768m",
-                                "-Xmx768m",
-                                "-XX:+AlwaysPreTouch",
-                                "-XX:+UseSerialGC",
-                                "--sun-misc-unsafe-memory-access=allow",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-cp",
-                                classpath));
-        command.addAll(1, BenchJvmFlags.forAllServers());
-        return command;
     }
 
     private static Process launch(List<String> command, Path log) throws IOException {
