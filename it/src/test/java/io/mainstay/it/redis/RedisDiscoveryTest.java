@@ -120,8 +120,9 @@ class RedisDiscoveryTest {
     @Test
     void gracefulRestartAppliesNoCommandTwice(@TempDir Path home) throws Exception {
         NodeProcess node = closeLater(NodeProcess.start(home));
-        var redis =
-                closeLater(RedisClient.create(RedisURI.create(HOST, node.redisPort()))).connect();
+        // A command outlasts the restart, and up to 30 s of the client's backoff.
+        var address = new RedisURI(HOST, node.redisPort(), Duration.ofMinutes(5));
+        var redis = closeLater(RedisClient.create(address)).connect();
         redis.sync().set("n", "0");
         var restart =
                 CompletableFuture.runAsync(
