@@ -622,7 +622,8 @@ class CustomLogicTest {
         assertThat(notes)
                 .contains(
                         "Java",
-                        ": a, c.",
+                        "every caller: a.",
+                        "checks the caller: c",
                         "yml:2: route 'a': forward:/sorry",
                         "yml:4: route 'c': forward:/page")
                 .doesNotContain("route 'b'");
