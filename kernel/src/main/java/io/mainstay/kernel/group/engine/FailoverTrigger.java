@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// | event | this follower |
 /// |---|---|
 /// | a connection to the leader is refused, or stays closed | grants pre-votes, and waits for its turn |
-/// | a candidate with a log at least as new asks for its vote | gives up its turn |
+/// | a candidate with a log at least as new asks for its vote | skips its turn |
 /// | a candidate with an older log does, and cannot get it | takes its turn early |
 /// | the leader responds, or the term changes | stops |
 ///
