@@ -21,4 +21,7 @@ public record JournalStats(
         long syncNanos,
         long bytesCutAtStart,
         boolean full,
-        boolean failed) {}
+        boolean failed) {
+/// Returns the sequence number of the oldest segment.
+public long oldestSegment() { return end / segmentBytes - segments + 1; }
+}

@@ -57,6 +57,9 @@ class ForwardingJournal implements Journal {
         journal.read(recordEnd, target);
     }
 
+@Override
+public boolean linkSegment(long sequence, String name) throws IOException { return journal.linkSegment(sequence, name); }
+
     @Override
     public @Nullable UncheckedRange payloadRange(
             long recordEnd, int payloadBytes, int from, int bytes) {

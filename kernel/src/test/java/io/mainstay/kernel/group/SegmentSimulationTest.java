@@ -20,13 +20,7 @@ class SegmentSimulationTest {
 
     @Test
     void soleVoterKeepsPayloadsThroughPowerCuts() {
-        assertThat(
-                        run(
-                                        "soleVoterKeepsPayloadsThroughPowerCuts",
-                                        1,
-                                        SegmentSimulationTest::unsyncedReleases)
-                                .sealedBytes)
-                .isPositive();
+        SimChecker.Counts counts = run("soleVoterKeepsPayloadsThroughPowerCuts", 1, SegmentSimulationTest::unsyncedReleases); assertThat(counts.sealedBytes).isPositive(); assertThat(counts.linkedSegments).isPositive();
     }
 
     private static void unsyncedReleases(FaultMix mix) {

@@ -32,7 +32,7 @@ final class SimSegments {
 
     static SegmentPolicy policy(RaftGroupsConfig config) {
         long log = config.snapshotLogBytes();
-        return new SegmentPolicy(log / 2, log / 2, log, Duration.ofMillis(200));
+        return new SegmentPolicy(log / 2, log / 2, log, Duration.ofMillis(200), 0);
     }
 
     /// Whether a reader waits for the response. A background repair requests a whole block's range.
@@ -45,7 +45,7 @@ final class SimSegments {
     void onStarted(SegmentMaintenance segments) {
         long from = (simulation.mix.sealingFromMs + 200L * (node - 1)) * SimScheduler.MS;
         segments.stores().enableWhen(() -> simulation.scheduler.now() >= from);
-        segments.configureScrub(1 << 20, Duration.ofMillis(300));
+        segments.stores().enableLinksWhen(() -> true); segments.configureScrub(1 << 20, Duration.ofMillis(300));
         counted = segments.stats();
     }
 
@@ -54,7 +54,7 @@ final class SimSegments {
                 simulation.mix.bitRotMs > 0 || stats.corrupt().isEmpty(), "%s", stats.corrupt());
         simulation.checker.counts.sealedBytes += stats.sealedBytes() - counted.sealedBytes();
         simulation.checker.counts.segmentRepairs += stats.repairs() - counted.repairs();
-        counted = stats;
+        counted = stats; simulation.checker.counts.linkedSegments += disk.list("segments/1").stream().filter(name -> name.endsWith(".index")).count();
     }
 
     /// Changes a byte of a data group's segment, or empties the file.
@@ -63,7 +63,7 @@ final class SimSegments {
         List<String> names =
                 disk.list(directory).stream()
                         .map(name -> directory + "/" + name)
-                        .filter(name -> name.endsWith(".sealed") && !corrupted.containsKey(name))
+                        .filter(name -> isOwnFile(name) && !corrupted.containsKey(name))
                         .toList();
         if (!names.isEmpty()) {
             String name = names.get(random.nextInt(names.size()));
@@ -78,7 +78,10 @@ final class SimSegments {
         }
     }
 
-    boolean hasCorruption() {
+    /// Excludes a linked file, which may still be a part of the journal and has bytes that nothing reads.
+private boolean isOwnFile(String name) { return name.endsWith(".index") || (name.endsWith(".sealed") && !disk.exists(name.replace(".sealed", ".index"))); }
+
+boolean hasCorruption() {
         return corrupted.entrySet().stream()
                 .anyMatch(
                         each ->

@@ -53,6 +53,9 @@ public final class SteppedNode {
     /// Whether the format level allows sealed segments.
     public boolean sealing;
 
+/// Whether sealed segments may be links to journal segments.
+public boolean linking;
+
     public MemoryTree memory = MemoryTree.ofJvm(0);
 
     /// Wraps the [ProbeMachine]s of the next process.
@@ -98,7 +101,7 @@ public final class SteppedNode {
                                     wrapper.apply(machines.getLast()), payloadMachines.getLast());
                         },
                         new Wiring());
-        groups.segments().stores().enableWhen(() -> sealing);
+        groups.segments().stores().enableWhen(() -> sealing); groups.segments().stores().enableLinksWhen(() -> linking);
         for (int i = 0; i < 1_000 && !leadsAllGroups(); i++) {
             clock.advance(Duration.ofMillis(10));
             iterate();

@@ -1,5 +1,6 @@
 package io.mainstay.platform.sim;
 
+import java.util.Collections;
 import io.mainstay.platform.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,19 @@ public final class SimDisk implements Disk {
         change(new DirectoryChange(node(from), from, to));
     }
 
-    private void change(DirectoryChange change) {
+    @Override
+public synchronized boolean link(String existing, String name) throws IOException {
+if (exists(name)) { return false; }
+change(new DirectoryChange(node(existing), null, name));
+return true;
+}
+
+@Override
+public synchronized boolean hasOtherLinks(String name) throws IOException {
+return Collections.frequency(visible.values(), node(name)) > 1;
+}
+
+private void change(DirectoryChange change) {
         change.apply(visible);
         unsynced.add(change);
     }
@@ -179,8 +192,7 @@ public final class SimDisk implements Disk {
     @Override
     public synchronized long usableBytes() {
         long used = usedByOthers;
-        for (SimInode node : visible.values()) {
-            used += node.size();
+        for (SimInode node : new HashSet<>(visible.values())) { used += node.size();
         }
         return Math.max(0, totalBytes - used);
     }

@@ -1,5 +1,6 @@
 package io.mainstay.server.backup;
 
+import io.mainstay.kernel.group.segment.SegmentExport;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.kernel.cluster.ClusterDirectory;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Copies the files of a data directory into a backup unchanged. Skips the journal, which is copied
-/// record by record, and the files that belong to the running process.
+/// record by record, and the files that belong to the running process. See [SegmentExport] for sealed segments.
 final class BackupFileCopier {
 
     private static final int CHUNK_BYTES = 1 << 20;
@@ -106,12 +107,9 @@ final class BackupFileCopier {
     /// needed, because a newer file has replaced it.
     void copyNewFiles(BackupFrameSink to) throws IOException {
         for (String name : fileNames()) {
-            if (SegmentDirectory.contains(name)
-                    && groupOf(name) != NO_GROUP
-                    && verifiedGroups.add(groupOf(name))) {
-                copySegments(groupOf(name), to);
-            }
-            if (copied.add(name)) {
+            boolean isOfSegments = SegmentDirectory.contains(name) && groupOf(name) != NO_GROUP;
+if (isOfSegments && verifiedGroups.add(groupOf(name))) { copySegments(groupOf(name), to); }
+if (copied.add(name) && !isOfSegments) {
                 copy(name, to);
             }
         }
@@ -120,14 +118,12 @@ final class BackupFileCopier {
     /// Verifies each sealed segment just before its copy, so that the disk reads it once.
     private void copySegments(int group, BackupFrameSink to) throws IOException {
         SegmentDirectory segments = new SegmentDirectory(RealPlatform.at(directory).disk(), group);
-        for (SealedSegment segment : segments.segments()) {
+        SegmentExport export = new SegmentExport(segments, (name, position, chunk) -> writeChunk(to, name, position, chunk)); for (SealedSegment segment : segments.segments()) {
             Optional<String> error = segments.findCorruption(segment);
             if (error.isPresent()) {
                 corruption.onCorrupt(group, segment, error.get());
             }
-            copied.add(segments.file(segment));
-            copy(segments.file(segment), to);
-        }
+            export.write(segment); } export.writeManifest();
     }
 
     private void copy(String name, BackupFrameSink to) throws IOException {

@@ -29,7 +29,7 @@ public final class SegmentFormats {
                                     SegmentFormats::encodeFile,
                                     SegmentFormats::decodeFile)
                             .withExamples(List.of(new Payload(1_000, BYTES))),
-                    GoldenFormat.of(
+                    GoldenFormat.of("stored/linked-segment-index", LinkedPayload.class, SegmentFormats::encodeLinkedIndex, SegmentFormats::decodeLinkedIndex).withExamples(List.of(new LinkedPayload(1_000, 4_096))), GoldenFormat.of(
                                     "stored/segment-manifest",
                                     Manifest.class,
                                     value ->
@@ -41,7 +41,7 @@ public final class SegmentFormats {
                                     List.of(
                                             new Manifest(
                                                     2_000,
-                                                    new SealedSegment(5, 7, 1_000, 1_003, 1, 31)))),
+                                                    new SealedSegment(5, 7, 1_000, 1_003, 1, 31, SealedSegment.COPIED)), new Manifest(2_000, new SealedSegment(5, 7, 1_000, 1_003, 1, 31, 9)))),
                     GoldenFormat.of(
                                     "peer/snapshot-segments-response",
                                     Response.class,
@@ -64,7 +64,9 @@ public final class SegmentFormats {
         }
     }
 
-    private record Manifest(long sealedEnd, SealedSegment segment) {}
+    private record LinkedPayload(long address, int filePosition) {}
+
+private record Manifest(long sealedEnd, SealedSegment segment) {}
 
     private record Response(long end, long storageClass, Payload payload) {}
 
@@ -76,16 +78,30 @@ public final class SegmentFormats {
         return ByteBuffer.wrap(disk.content("file"));
     }
 
-    private static Payload decodeFile(ByteBuffer file) throws IOException {
-        SegmentInput input =
-                (target, position) ->
-                        target.put(file.slice((int) position, target.remaining())).position();
+    private static SegmentInput inputOf(ByteBuffer file) { return (target, position) -> target.put(file.slice((int) position, target.remaining())).position(); }
+
+private static Payload decodeFile(ByteBuffer file) throws IOException {
+        SegmentInput input = inputOf(file);
         SegmentIndex index = SegmentIndex.load(input, file.remaining(), 1);
         index.requireIntact();
         return new Payload(index.address(0), index.read(input, 0));
     }
 
-    private static Manifest decodeManifest(ByteBuffer file) {
+    private static ByteBuffer encodeLinkedIndex(LinkedPayload payload) throws IOException {
+SimDisk disk = new SimDisk(1 << 20);
+SegmentWriter writer = new SegmentWriter(disk.open("file", true));
+writer.addLinked(payload.address, BYTES, payload.filePosition);
+writer.finish();
+return ByteBuffer.wrap(disk.content("file"));
+}
+
+private static LinkedPayload decodeLinkedIndex(ByteBuffer file) throws IOException {
+SegmentIndex index = SegmentIndex.loadLinked(inputOf(file), new SealedSegment(5, 7, 1_000, 1_003, 1, 31, 9));
+index.requireIntact();
+return new LinkedPayload(index.address(0), index.filePosition(0));
+}
+
+private static Manifest decodeManifest(ByteBuffer file) {
         SegmentManifest manifest = SegmentManifest.decode(file);
         return new Manifest(manifest.sealedEnd(), manifest.segments().getFirst());
     }

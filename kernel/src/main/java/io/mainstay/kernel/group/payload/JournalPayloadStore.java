@@ -271,7 +271,9 @@ public final class JournalPayloadStore implements PayloadStore {
         releaseBefore(sealed);
     }
 
-    /// See [PayloadRepair#fetch].
+    public PayloadLocator newLocator() { return reader.newLocator(); }
+
+/// See [PayloadRepair#fetch].
     public CompletableFuture<PayloadRecord.Content> fetchFromPeers(
             long address, int bytes, IOException cause) {
         return reader.fetchFromPeers(address, bytes, cause);

@@ -183,7 +183,10 @@ final class PayloadExtent implements PayloadRecord {
         }
 
         @Override
-        public ByteBuffer slice(long address, int count) {
+        public ByteBuffer slice(long address, int count) { return bytes.slice(positionOf(address), count); }
+
+/// Returns the position of an address in the batch.
+int positionOf(long address) {
             int wanted = (int) (address - start);
             int low = 0;
             int high = entries.length / 2 - 1;
@@ -195,7 +198,7 @@ final class PayloadExtent implements PayloadRecord {
                     high = middle - 1;
                 }
             }
-            return bytes.slice(entries[2 * low + 1] + wanted - entries[2 * low], count);
+            return entries[2 * low + 1] + wanted - entries[2 * low];
         }
     }
 }

@@ -71,7 +71,9 @@ final class PayloadReader {
         }
     }
 
-    long sealedBelow() {
+    PayloadLocator newLocator() { return new PayloadLocator(journal, address -> recordOf(spanOf(address), address)); }
+
+long sealedBelow() {
         return sealedBelow;
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group.sealing;
 
+import java.util.Optional;
+import io.mainstay.kernel.group.segment.LinkedFileUsage;
 import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.group.segment.SegmentIndex;
 import io.mainstay.kernel.group.segment.SegmentStore;
@@ -59,7 +61,7 @@ final class SegmentCleaner {
     private final JobSteps steps;
     private final SealingSource source;
     private final SegmentStore store;
-    private final LongAdder rewrittenBytes;
+    private final LinkedFileUsage links; private final LongAdder rewrittenBytes;
     private final LongAdder repairs;
     private final SplittableRandom random;
     private final Map<SealedSegment, Measurement> measured = new LinkedHashMap<>();
@@ -77,7 +79,7 @@ final class SegmentCleaner {
     private volatile long garbageBytes;
 
     SegmentCleaner(
-            JobSteps steps, SealingSource source, LongAdder rewrittenBytes, LongAdder repairs) {
+            JobSteps steps, SealingSource source, LinkedFileUsage links, LongAdder rewrittenBytes, LongAdder repairs) { this.links = links;
         this.steps = steps;
         this.source = source;
         this.store = source.payloads().segments();
@@ -90,13 +92,13 @@ final class SegmentCleaner {
         this.checkAt = steps.now() + steps.policy.checkInterval().toNanos();
     }
 
-    /// Any thread.
-    long garbageBytes() {
+    /// Excludes linked segments, whose garbage counts for their shared file. Any thread.
+long garbageBytes() {
         return garbageBytes;
     }
 
     double garbageShare() {
-        return (double) garbageBytes / Math.max(1, store.manifest().bytes());
+        return (double) garbageBytes / Math.max(1, store.manifest().copiedBytes());
     }
 
     /// Returns why segments cannot be searched or deleted, or null. Any thread.
@@ -214,7 +216,7 @@ final class SegmentCleaner {
         long lost = garbage - measured.getOrDefault(segment, UNMEASURED).garbageBytes;
         // An empty segment stays stale, in case its deletion fails.
         measured.put(segment, new Measurement(garbage, live.isEmpty() ? -1 : appliedOffset));
-        garbageBytes = garbageBytes + lost;
+        if (segment.isLinked()) { links.onMeasured(store, segment, live.stream().mapToLong(LivePayload::bytes).sum()); } else { garbageBytes = garbageBytes + lost; }
         if (live.isEmpty() || lost > segment.bytes() / SHRINK_DIVISOR) {
             List<SealedSegment> peers = byClass.getOrDefault(segment.storageClass(), List.of());
             int at = peers.indexOf(segment);
@@ -248,22 +250,25 @@ final class SegmentCleaner {
         return CompletableFuture.allOf();
     }
 
-    /// Rewrites the segment with the largest share of garbage.
-    CompletableFuture<?> compact() {
-        return backoff.track(steps.onIoThread(() -> rewrite(List.of(sparsest()))));
-    }
+    SegmentStore store() { return store; }
 
-    private SealedSegment sparsest() throws IOException {
-        return measured.entrySet().stream()
-                .filter(each -> each.getValue().garbageBytes > 0 && !store.isCorrupt(each.getKey()))
-                .max(
-                        Comparator.comparingDouble(
-                                each ->
-                                        (double) each.getValue().garbageBytes
-                                                / each.getKey().bytes()))
-                .orElseThrow(() -> new IOException("they are corrupt"))
-                .getKey();
-    }
+boolean canCompact(SealedSegment segment) { return backoff.isDue() && isBelowSnapshot(segment) && !store.isCorrupt(segment); }
+
+CompletableFuture<?> compact(SealedSegment segment) { return backoff.track(steps.onIoThread(() -> rewrite(List.of(segment)))); }
+
+/// Rewrites the copied segment with the largest share of garbage.
+CompletableFuture<?> compact() {
+return sparsest().<CompletableFuture<?>>map(this::compact).orElseGet(() -> backoff.track(CompletableFuture.failedFuture(new IOException("they are corrupt"))));
+}
+
+/// Returns the share of garbage in the segment that [#compact()] would rewrite.
+double maxGarbageShare() { return sparsest().map(this::garbageShareOf).orElse(0.0); }
+
+private Optional<SealedSegment> sparsest() {
+return measured.keySet().stream().filter(each -> !each.isLinked() && garbageShareOf(each) > 0 && !store.isCorrupt(each)).max(Comparator.comparingDouble(this::garbageShareOf));
+}
+
+private double garbageShareOf(SealedSegment segment) { return (double) measured.getOrDefault(segment, UNMEASURED).garbageBytes / segment.bytes(); }
 
     private CompletableFuture<?> repair(SealedSegment segment) {
         // Only after a failure, so that a transient read error marks nothing.
@@ -315,11 +320,7 @@ final class SegmentCleaner {
                                         .forEach(this::forget));
     }
 
-    private void forget(SealedSegment segment) {
-        garbageBytes =
-                garbageBytes
-                        - Objects.requireNonNullElse(measured.remove(segment), UNMEASURED)
-                                .garbageBytes;
+    private void forget(SealedSegment segment) { if (measured.remove(segment) instanceof Measurement last && !segment.isLinked()) { garbageBytes = garbageBytes - last.garbageBytes; }
         fronts.remove(segment);
         repairAttempts.remove(segment);
     }

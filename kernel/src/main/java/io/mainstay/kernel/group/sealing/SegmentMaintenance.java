@@ -35,9 +35,7 @@ public final class SegmentMaintenance {
     private static final int POLLS_PER_CHECK = 10;
     private static final int GROWTH_DIVISOR = 256;
 
-    /// Segments are compacted while garbage exceeds their size divided by this, plus
-    /// [SegmentPolicy#tailBytes]. Payloads that expire in order never get that far.
-    private static final int GARBAGE_DIVISOR = 7;
+    
 
     private record Replica(SegmentSealer sealer, SegmentCleaner cleaner) {}
 
@@ -46,7 +44,7 @@ public final class SegmentMaintenance {
     private final Supplier<List<SealingSource>> sources;
     private final SegmentScrubber scrubber;
     private final ConversionGuard conversion;
-    private final List<Lane> lanes;
+    private final SegmentCompactor compactor; private final LinkPlanner links; private final List<Lane> lanes;
     private final Set<Integer> acceptedDamage = new ConcurrentSkipListSet<>();
     private final LongAdder sealedBytes = new LongAdder();
     private final LongAdder rewrittenBytes = new LongAdder();
@@ -72,7 +70,7 @@ public final class SegmentMaintenance {
         this.sources = sources;
         this.scrubber = new SegmentScrubber(steps, stores);
         this.conversion = new ConversionGuard(steps, stores);
-        this.lanes =
+        this.compactor = new SegmentCompactor(steps, stores, this::cleaners); this.links = new LinkPlanner(steps, stores, compactor::minLinkedShare); this.lanes =
                 List.of(
                         new Lane(this::startSealing),
                         new Lane(this::startCleaning),
@@ -131,8 +129,8 @@ public final class SegmentMaintenance {
 
     private Replica newReplica(SealingSource source) {
         return new Replica(
-                new SegmentSealer(steps, source, sealedBytes),
-                new SegmentCleaner(steps, source, rewrittenBytes, repairs));
+                new SegmentSealer(steps, source, links, sealedBytes),
+                new SegmentCleaner(steps, source, stores.links(), rewrittenBytes, repairs));
     }
 
     private @Nullable CompletableFuture<?> startSealing() {
@@ -151,7 +149,7 @@ public final class SegmentMaintenance {
             CompletableFuture<?> job =
                     cleaningRound < cleaners.size()
                             ? cleaners.get(cleaningRound).startIfDue()
-                            : startCompaction();
+                            : compactor.startIfDue();
             if (job != null) {
                 return job;
             }
@@ -159,25 +157,13 @@ public final class SegmentMaintenance {
         return null;
     }
 
-    private @Nullable CompletableFuture<?> startCompaction() {
-        return cleanersToCompact()
-                .filter(cleaner -> cleaner.backoff.isDue())
-                .max(Comparator.comparingDouble(SegmentCleaner::garbageShare))
-                .map(SegmentCleaner::compact)
-                .orElse(null);
-    }
+    
 
     private Stream<SegmentCleaner> cleaners() {
         return replicas.values().stream().map(Replica::cleaner);
     }
 
-    private Stream<SegmentCleaner> cleanersToCompact() {
-        long allowed =
-                steps.journal.isFull() ? 0 : bytes() / GARBAGE_DIVISOR + steps.policy.tailBytes();
-        return garbageBytes() <= allowed
-                ? Stream.empty()
-                : cleaners().filter(cleaner -> cleaner.garbageShare() * GARBAGE_DIVISOR > 1);
-    }
+    
 
     /// Whether a replica is still sealing its own payloads, which it then need not fetch.
     public boolean isSealing(JournalPayloadStore payloads) {
@@ -220,19 +206,12 @@ public final class SegmentMaintenance {
     }
 
     /// Returns the size of all sealed segments.
-    public long bytes() {
-        return stores.all().stream().mapToLong(store -> store.manifest().bytes()).sum();
-    }
-
-    private long garbageBytes() {
-        return replicas.values().stream().mapToLong(each -> each.cleaner.garbageBytes()).sum();
-    }
+    public long bytes() { return compactor.bytes(); }
 
     public SegmentStats stats() {
         return new SegmentStats(
                 stores.all().stream().mapToInt(store -> store.segments().size()).sum(),
-                bytes(),
-                garbageBytes(),
+                bytes(), compactor.garbageBytes(),
                 sealedBytes.sum(),
                 rewrittenBytes.sum(),
                 scrubber.scrubbedBytes(),
@@ -247,8 +226,7 @@ public final class SegmentMaintenance {
     private Stream<String> cleaningErrors() {
         return Stream.concat(
                 cleaners().flatMap(cleaner -> Stream.ofNullable(cleaner.checkError())),
-                cleanersToCompact()
-                        .flatMap(cleaner -> Stream.ofNullable(cleaner.backoff.persistentError())));
+                compactor.errors());
     }
 
     private Stream<String> sealingErrors() {

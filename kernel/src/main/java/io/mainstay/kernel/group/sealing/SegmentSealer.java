@@ -13,9 +13,9 @@ final class SegmentSealer {
     private final JobSteps steps;
     private final SealingSource source;
     private final JournalPayloadStore payloads;
-    private final LongAdder sealedBytes;
+    private final LinkPlanner links; private final LongAdder sealedBytes;
 
-    SegmentSealer(JobSteps steps, SealingSource source, LongAdder sealedBytes) {
+    SegmentSealer(JobSteps steps, SealingSource source, LinkPlanner links, LongAdder sealedBytes) { this.links = links;
         this.steps = steps;
         this.source = source;
         this.payloads = source.payloads();
@@ -39,17 +39,15 @@ final class SegmentSealer {
         long from = payloads.segments().sealedEnd();
         return backoff.track(
                 LivePayloadScan.ofJournal(steps, source, from)
-                        .thenCompose(scan -> copy(from, scan))
+                        .thenCompose(scan -> steps.onIoThread(() -> copy(from, scan)))
                         .thenAccept(sealedBytes::add)
                         .thenCompose(_ -> steps.onApplyThread(source, this::releaseJournal)));
     }
 
     private CompletableFuture<Long> copy(long from, LivePayloadScan.Result scan) {
-        return new SegmentCopy(
-                        steps,
-                        source,
-                        scan.payloads(),
-                        batch -> payloads.segments().append(batch, from, scan.end()))
+        LinkPlanner.Plan plan = links.plan(scan.payloads(), payloads.newLocator());
+SegmentCopy.Commit commit = batch -> { payloads.segments().append(batch, from, scan.end()); plan.onCommitted(); };
+return new SegmentCopy(steps, source, scan.payloads(), commit).links(plan)
                 // Only after two failures, so that a transient read error marks nothing.
                 .keepsCorrupt(backoff.persistentError() != null)
                 .start();

@@ -17,7 +17,7 @@ final class OpenSegmentCache {
 
     private record Key(SegmentStore store, SealedSegment segment) {
         long indexBytes() {
-            return (long) segment.count() * SegmentIndex.ENTRY_BYTES;
+            return (long) segment.count() * (SegmentIndex.ENTRY_BYTES + (segment.isLinked() ? Integer.BYTES : 0));
         }
     }
 
@@ -61,7 +61,7 @@ final class OpenSegmentCache {
         try {
             return new OpenSegment(
                     file,
-                    SegmentIndex.load(file::read, segment.bytes(), segment.count()),
+                    directory.loadIndex(segment, file),
                     new AtomicInteger(1));
         } catch (IOException | RuntimeException | Error e) {
             file.close();

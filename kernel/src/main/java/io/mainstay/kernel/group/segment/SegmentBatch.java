@@ -1,5 +1,9 @@
 package io.mainstay.kernel.group.segment;
 
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+import io.mainstay.kernel.journal.Journal;
+import java.util.Objects;
 import io.mainstay.common.Check;
 import io.mainstay.platform.Disk;
 
@@ -12,15 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// New segments that are committed together, one for each storage class. They are temporary files
+/// New segments that are committed together, one for each storage class and linked file. They are temporary files
 /// until [SegmentStore] commits them, and [#close] deletes those that remain. Thread-safe.
 public final class SegmentBatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentBatch.class);
 
-    record Output(long storageClass, String name, Disk.File file, SegmentWriter writer) {}
+    private record Key(long storageClass, long journalSegment) {}
+
+/// @param name the file that `writer` writes: the whole segment, or the index of a linked one
+/// @param link the hard link to `journalSegment`; null if the payloads are copied
+record Output(long storageClass, String name, Disk.File file, SegmentWriter writer, long journalSegment, @Nullable String link) {}
 
     private final SegmentStore store;
-    private final Map<Long, Output> outputs = new TreeMap<>();
+    private final Map<Key, Output> outputs = new LinkedHashMap<>();
     private long bytes;
     private int count;
     private boolean finished;
@@ -42,19 +50,42 @@ public final class SegmentBatch implements AutoCloseable {
         writerFor(storageClass, remains).addCorrupt(address, remains);
     }
 
-    private SegmentWriter writerFor(long storageClass, ByteBuffer payload) throws IOException {
-        requireOpen();
-        Output output = outputs.get(storageClass);
-        if (output == null) {
-            String name = store.newTemporaryFile();
-            Disk.File file = store.directory().disk().open(name, true);
-            output = new Output(storageClass, name, file, new SegmentWriter(file));
-            outputs.put(storageClass, output);
-        }
-        bytes += payload.remaining();
-        count++;
-        return output.writer;
-    }
+    /// Prepares a segment for [#addLinked]. Returns false if the journal cannot link the file.
+public synchronized boolean link(long storageClass, Journal journal, long journalSegment) throws IOException {
+requireOpen();
+Key key = new Key(storageClass, journalSegment);
+if (!outputs.containsKey(key)) {
+String link = store.newTemporaryFile();
+// The index comes first, because opening it creates the directory.
+open(key, link);
+if (!journal.linkSegment(journalSegment, link)) { discard(Objects.requireNonNull(outputs.remove(key))); }
+}
+return outputs.containsKey(key);
+}
+
+/// Like [#add], for a payload that stays at a position of a [linked][#link] journal segment.
+public synchronized void addLinked(long storageClass, long address, ByteBuffer payload, long journalSegment, int filePosition) throws IOException {
+requireOpen();
+Output output = Check.present(outputs.get(new Key(storageClass, journalSegment)), "the segment is not linked");
+output.writer.addLinked(address, payload, filePosition);
+bytes += payload.remaining(); count++;
+}
+
+private SegmentWriter writerFor(long storageClass, ByteBuffer payload) throws IOException {
+requireOpen();
+Key key = new Key(storageClass, SealedSegment.COPIED);
+Output output = outputs.get(key);
+bytes += payload.remaining(); count++;
+return (output != null ? output : open(key, null)).writer;
+}
+
+private Output open(Key key, @Nullable String link) throws IOException {
+String name = store.newTemporaryFile();
+Disk.File file = store.directory().disk().open(name, true);
+Output output = new Output(key.storageClass, name, file, new SegmentWriter(file), key.journalSegment, link);
+outputs.put(key, output);
+return output;
+}
 
     public synchronized long bytes() {
         return bytes;
@@ -88,16 +119,11 @@ public final class SegmentBatch implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        closed = true;
-        for (Output output : outputs.values()) {
-            try {
-                output.file.close();
-                store.directory().disk().delete(output.name);
-            } catch (IOException e) {
-                LOG.warn("Cannot delete {}; the next start retries: {}", output.name, e.toString());
-            }
-        }
-        outputs.clear();
-        store.onBatchClosed(this);
-    }
+        closed = true; outputs.values().forEach(this::discard); outputs.clear(); store.onBatchClosed(this); }
+
+private void discard(Output output) {
+try { output.file.close(); store.directory().disk().delete(output.name);
+if (output.link != null) { store.directory().disk().delete(output.link); }
+} catch (IOException e) { LOG.warn("Cannot delete {}; the next start retries: {}", output.name, e.toString()); }
+}
 }

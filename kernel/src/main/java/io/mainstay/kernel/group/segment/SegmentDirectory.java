@@ -15,13 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The files of one replica's sealed segments: `segments/<group>/manifest`, and `<number>.sealed`
-/// for each segment that it lists. Any other file is left over from a crash.
+/// for each segment that it lists. A linked segment also has `<number>.index`. Any other file is left
+/// over from a crash.
 public record SegmentDirectory(Disk disk, int group) {
     private static final String ROOT = "segments";
 
     private static final String MANIFEST = "manifest";
     private static final String SEALED = ".sealed";
-    private static final String TEMPORARY = ".tmp";
+    private static final String INDEX = ".index";
+private static final String TEMPORARY = ".tmp";
     private static final String MARKER = "/has-segments";
 
     /// Whether a path in the data directory belongs to any group's segments.
@@ -42,7 +44,27 @@ public record SegmentDirectory(Disk disk, int group) {
         return path(segment.number() + SEALED);
     }
 
-    String temporaryFile(long number) {
+    String indexFile(SealedSegment segment) { return path(segment.number() + INDEX); }
+
+String manifestFile() { return path(MANIFEST); }
+
+private List<String> files(SealedSegment segment) { return segment.isLinked() ? List.of(file(segment), indexFile(segment)) : List.of(file(segment)); }
+
+/// Gives the temporary files of a segment their names.
+void install(SegmentBatch.Output output, SealedSegment segment) throws IOException {
+if (output.link() instanceof String link) { disk.rename(link, file(segment)); disk.rename(output.name(), indexFile(segment)); }
+else { disk.rename(output.name(), file(segment)); }
+}
+
+void delete(SealedSegment segment) throws IOException { for (String file : files(segment)) { disk.delete(file); } }
+
+/// @param file the segment's open [#file]
+SegmentIndex loadIndex(SealedSegment segment, Disk.File file) throws IOException {
+if (!segment.isLinked()) { return SegmentIndex.load(file::read, segment.bytes(), segment.count()); }
+try (Disk.File index = disk.open(indexFile(segment), false)) { return SegmentIndex.loadLinked(index::read, segment); }
+}
+
+String temporaryFile(long number) {
         return path(number + TEMPORARY);
     }
 
@@ -100,7 +122,7 @@ public record SegmentDirectory(Disk disk, int group) {
     /// Deletes the files that the manifest does not list.
     void deleteUnlisted(SegmentManifest manifest) throws IOException {
         Set<String> keep = new HashSet<>(Set.of(path(MANIFEST)));
-        manifest.segments().forEach(segment -> keep.add(file(segment)));
+        manifest.segments().forEach(segment -> keep.addAll(files(segment)));
         deleteExcept(keep);
     }
 
@@ -176,8 +198,7 @@ public record SegmentDirectory(Disk disk, int group) {
     /// See [SegmentIndex#verify]. Opens the file anew, so that a deleted file is noticed.
     int verify(SealedSegment segment, int first, long maxBytes) throws IOException {
         try (Disk.File file = disk.open(file(segment), false)) {
-            return SegmentIndex.load(file::read, segment.bytes(), segment.count())
-                    .verify(file::read, first, maxBytes);
+            return loadIndex(segment, file).verify(file::read, first, maxBytes);
         }
     }
 

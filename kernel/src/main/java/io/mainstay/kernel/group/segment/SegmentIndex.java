@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.segment;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
@@ -14,6 +15,13 @@ import java.util.zip.CRC32C;
 /// ```
 /// Big-endian. An entry's checksum proves both content and address, so a corrupt index still serves
 /// the payloads that it finds. It only cannot prove that a payload is absent.
+///
+/// The payloads of a *linked* segment are scattered over a former journal segment. Its index is a
+/// separate file, whose entries have the positions that a copy would have:
+///
+/// ```
+/// index   entries | footer | each payload's position in the file (4) | CRC32C of these positions (4)
+/// ```
 public final class SegmentIndex {
     public static final int ENTRY_BYTES = 16;
     public static final int FOOTER_BYTES = 12;
@@ -24,23 +32,37 @@ public final class SegmentIndex {
     private final long dataBytes;
     private final boolean intact;
 
-    private SegmentIndex(ByteBuffer entries, int count, long dataBytes) {
+    /// Null unless the segment is linked.
+private final @Nullable ByteBuffer filePositions;
+
+private SegmentIndex(ByteBuffer entries, int count, long dataBytes, @Nullable ByteBuffer filePositions) {
+this.filePositions = filePositions;
         this.entries = entries;
         this.count = count;
         this.dataBytes = dataBytes;
-        int checksumAt = entries.limit() - Integer.BYTES;
-        this.intact =
-                entries.getInt(count * ENTRY_BYTES) == MAGIC
-                        && entries.getInt(checksumAt) == checksum(entries.slice(0, checksumAt));
-    }
+        this.intact = entries.getInt(count * ENTRY_BYTES) == MAGIC && endsWithChecksum(entries) && (filePositions == null || endsWithChecksum(filePositions)); }
+
+private static boolean endsWithChecksum(ByteBuffer bytes) {
+int checksumAt = bytes.limit() - Integer.BYTES;
+return bytes.getInt(checksumAt) == checksum(bytes.slice(0, checksumAt));
+}
 
     /// Reads the index of a segment with the given size and number of payloads.
     public static SegmentIndex load(SegmentInput input, long fileBytes, int count)
             throws IOException {
         int indexBytes = count * ENTRY_BYTES + FOOTER_BYTES;
         long dataBytes = fileBytes - indexBytes;
-        return new SegmentIndex(readFully(input, dataBytes, indexBytes), count, dataBytes);
-    }
+        return new SegmentIndex(readFully(input, dataBytes, indexBytes), count, dataBytes, null); }
+
+/// Reads the index file of a linked segment.
+public static SegmentIndex loadLinked(SegmentInput input, SealedSegment segment) throws IOException {
+int indexBytes = segment.count() * ENTRY_BYTES + FOOTER_BYTES;
+return new SegmentIndex(readFully(input, 0, indexBytes), segment.count(), segment.payloadBytes(),
+readFully(input, indexBytes, (segment.count() + 1) * Integer.BYTES));
+}
+
+/// Returns the entries and the footer, as they were read.
+ByteBuffer encoded() { return entries.duplicate(); }
 
     private static ByteBuffer readFully(SegmentInput input, long position, int bytes)
             throws IOException {
@@ -82,7 +104,15 @@ public final class SegmentIndex {
         return entry == 0 ? 0 : entries.getInt((entry - 1) * ENTRY_BYTES + Long.BYTES);
     }
 
-    public int bytes(int entry) {
+    /// Returns where a payload is stored, which differs from [#position] in a linked segment.
+public int filePosition(int entry) { return filePositions == null ? position(entry) : filePositions.getInt(entry * Integer.BYTES); }
+
+/// False only in a corrupt index.
+private boolean hasValidPositions(int entry) {
+return position(entry) >= 0 && position(entry + 1) > position(entry) && position(entry + 1) <= dataBytes && filePosition(entry) >= 0;
+}
+
+public int bytes(int entry) {
         return position(entry + 1) - position(entry);
     }
 
@@ -121,12 +151,10 @@ public final class SegmentIndex {
 
     /// Reads and verifies a whole payload.
     public ByteBuffer read(SegmentInput input, int entry) throws IOException {
-        int from = position(entry);
-        int to = position(entry + 1);
-        if (from < 0 || to <= from || to > dataBytes) {
+        if (!hasValidPositions(entry)) {
             throw new IOException("invalid position in index entry " + entry);
         }
-        ByteBuffer payload = readFully(input, from, to - from);
+        int from = filePosition(entry); int to = from + bytes(entry); ByteBuffer payload = readFully(input, from, to - from);
         if (checksum(address(entry), payload)
                 != entries.getInt((entry + 1) * ENTRY_BYTES - Integer.BYTES)) {
             throw new IOException("checksum mismatch at bytes " + from + " to " + to);

@@ -14,16 +14,18 @@ import java.util.List;
 /// segment: number (8) | storage class (8) | start (8) | end (8) | count (4) | bytes (4)
 /// ```
 /// Big-endian. The file holds this twice, because no segment can be used without it.
+/// If any segment is linked, the magic is "MSM2", and each segment ends with its journal segment (8).
 public final class SegmentManifest {
     static final SegmentManifest EMPTY = new SegmentManifest(0, List.of());
 
     private static final int MAGIC = 0x4d534d31;
-    private static final int FIXED_BYTES = 16;
+    private static final int MAGIC_WITH_LINKS = 0x4d534d32;
+private static final int FIXED_BYTES = 16;
     private static final int SEGMENT_BYTES = 40;
 
     private final long sealedEnd;
     private final List<SealedSegment> segments;
-    private final long bytes;
+    private final long bytes; private final long copiedBytes;
 
     /// The highest end among the segments up to each index, which bounds a search.
     private final long[] maxEnds;
@@ -33,7 +35,7 @@ public final class SegmentManifest {
         this.segments =
                 unsorted.stream().sorted(Comparator.comparingLong(SealedSegment::start)).toList();
         this.bytes = segments.stream().mapToLong(SealedSegment::bytes).sum();
-        this.maxEnds = new long[segments.size()];
+        this.copiedBytes = segments.stream().filter(each -> !each.isLinked()).mapToLong(SealedSegment::bytes).sum(); this.maxEnds = new long[segments.size()];
         long maxEnd = 0;
         for (int i = 0; i < maxEnds.length; i++) {
             maxEnd = Math.max(maxEnd, segments.get(i).end());
@@ -54,6 +56,9 @@ public final class SegmentManifest {
     public long bytes() {
         return bytes;
     }
+
+/// Returns the size of the segments that are not linked.
+public long copiedBytes() { return copiedBytes; }
 
     /// Returns the segments whose range includes the address.
     public List<SealedSegment> covering(long address) {
@@ -81,12 +86,14 @@ public final class SegmentManifest {
     }
 
     public ByteBuffer encode() {
-        ByteBuffer out = ByteBuffer.allocate(2 * (FIXED_BYTES + segments.size() * SEGMENT_BYTES));
-        out.putInt(MAGIC).putLong(sealedEnd);
+        boolean hasLinks = segments.stream().anyMatch(SealedSegment::isLinked);
+int segmentBytes = SEGMENT_BYTES + (hasLinks ? Long.BYTES : 0);
+ByteBuffer out = ByteBuffer.allocate(2 * (FIXED_BYTES + segments.size() * segmentBytes));
+out.putInt(hasLinks ? MAGIC_WITH_LINKS : MAGIC).putLong(sealedEnd);
         for (SealedSegment each : segments) {
             out.putLong(each.number()).putLong(each.storageClass());
             out.putLong(each.start()).putLong(each.end());
-            out.putInt(each.count()).putInt(Math.toIntExact(each.bytes()));
+            out.putInt(each.count()).putInt(Math.toIntExact(each.bytes())); if (hasLinks) { out.putLong(each.journalSegment()); }
         }
         out.putInt(SegmentIndex.checksum(out.slice(0, out.position())));
         return out.put(out.slice(0, out.position())).flip();
@@ -101,8 +108,7 @@ public final class SegmentManifest {
 
     private static @Nullable SegmentManifest decodeHalf(ByteBuffer in) {
         int checksumAt = in.limit() - Integer.BYTES;
-        if (in.limit() < FIXED_BYTES
-                || in.getInt() != MAGIC
+        int magic = in.limit() < FIXED_BYTES ? 0 : in.getInt(); if ((magic != MAGIC && magic != MAGIC_WITH_LINKS)
                 || in.getInt(checksumAt) != SegmentIndex.checksum(in.slice(0, checksumAt))) {
             return null;
         }
@@ -116,7 +122,7 @@ public final class SegmentManifest {
                             in.getLong(),
                             in.getLong(),
                             in.getInt(),
-                            in.getInt()));
+                            in.getInt(), magic == MAGIC_WITH_LINKS ? in.getLong() : SealedSegment.COPIED));
         }
         return new SegmentManifest(sealedEnd, segments);
     }

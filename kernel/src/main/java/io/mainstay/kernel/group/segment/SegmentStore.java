@@ -67,7 +67,7 @@ public final class SegmentStore {
             directory.recordManifest();
         }
         directory.deleteUnlisted(manifest);
-        lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0);
+        lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0); segments().forEach(segment -> node.links().add(this, segment));
     }
 
     /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
@@ -174,7 +174,7 @@ public final class SegmentStore {
                 return new FileRange(
                         this,
                         segment,
-                        index.position(entry) + address - index.address(entry),
+                        index.filePosition(entry) + address - index.address(entry),
                         bytes);
             }
         }
@@ -195,8 +195,8 @@ public final class SegmentStore {
         @Override
         public boolean copyTo(ByteBuffer target) {
             try (OpenSegment open = store.node.cache.acquire(store, segment)) {
-                // A later replica of the group reuses the file names.
-                return open.file().read(target, position) == bytes && !store.closed;
+                // A later replica of the group reuses the file names, and the journal may reuse a file that is no longer linked.
+return open.file().read(target, position) == bytes && store.has(segment);
             } catch (IOException reportedByCheckedRead) {
                 return false;
             }
@@ -244,7 +244,7 @@ public final class SegmentStore {
                 return new FileRange(
                                         this,
                                         segment,
-                                        index.position(entry) + address - index.address(entry),
+                                        index.filePosition(entry) + address - index.address(entry),
                                         bytes)
                                 .copyTo(remains)
                         ? remains.flip()
@@ -304,7 +304,7 @@ public final class SegmentStore {
             synchronized (node) {
                 // A later replica of the group reuses the file names.
                 requireOpen();
-                directory.disk().delete(directory.file(segment));
+                directory.delete(segment);
             }
         }
     }
@@ -322,15 +322,16 @@ public final class SegmentStore {
         next.removeIf(removed::contains);
         int kept = next.size();
         outputs.forEach(
-                output -> next.add(output.writer().describe(++lastNumber, output.storageClass())));
+                output -> next.add(output.writer().describe(++lastNumber, output.storageClass(), output.journalSegment())));
         SegmentManifest changed = new SegmentManifest(sealedEnd, next);
         prepareManifest(changed, outputs.isEmpty() ? removed : Set.of());
         for (int i = 0; i < outputs.size(); i++) {
-            directory.disk().rename(outputs.get(i).name(), directory.file(next.get(kept + i)));
+            directory.install(outputs.get(i), next.get(kept + i));
         }
         directory.sync();
         directory.installManifest();
-        manifest = changed;
+        manifest = changed; removed.forEach(segment -> node.links().remove(this, segment));
+next.subList(kept, next.size()).forEach(segment -> node.links().add(this, segment));
         for (int i = 0; i < outputs.size(); i++) {
             int count = outputs.get(i).writer().corruptCount();
             if (count > 0) {
@@ -350,9 +351,8 @@ public final class SegmentStore {
             requireOpen();
             if (sealedEnd() > address) {
                 batches.forEach(SegmentBatch::close);
-                directory.truncate(address);
-                segments().forEach(segment -> node.cache.evict(this, segment));
-                manifest = Check.present(directory.readManifest(), "the manifest is missing");
+                directory.truncate(address); forgetSegments(); manifest = Check.present(directory.readManifest(), "the manifest is missing");
+segments().forEach(segment -> node.links().add(this, segment));
             }
         }
     }
@@ -369,7 +369,7 @@ public final class SegmentStore {
                 throw e;
             }
             for (SealedSegment segment : segments().stream().filter(empty::contains).toList()) {
-                directory.disk().delete(directory.file(segment));
+                directory.delete(segment);
                 node.cache.evict(this, segment);
             }
             directory.sync();
@@ -396,6 +396,7 @@ public final class SegmentStore {
     void close() {
         closed = true;
         batches.forEach(SegmentBatch::close);
-        segments().forEach(segment -> node.cache.evict(this, segment));
-    }
+        forgetSegments(); }
+
+private void forgetSegments() { for (SealedSegment segment : segments()) { node.cache.evict(this, segment); node.links().remove(this, segment); } }
 }
