@@ -15,8 +15,10 @@ final class InlineRedisClient implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader in;
 
-    InlineRedisClient(ServerProcess server) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+    InlineRedisClient(ServerProcess server) throws IOException { this(server.port()); }
+
+InlineRedisClient(int port) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }

@@ -83,6 +83,9 @@ public final class RedisBench implements Callable<Integer> {
             description = "Data groups of the three nodes in cluster (default: ${DEFAULT-VALUE})")
     private int dataGroups = 8;
 
+@Option(names = "--kills", description = "Kills of the leader in cluster (default: ${DEFAULT-VALUE})")
+private int kills = 5;
+
     @Override
     public Integer call() throws Exception {
         if (!SCENARIOS.containsAll(only) || rounds < 1 || requests < 1 || keys < 1) {
@@ -112,7 +115,7 @@ public final class RedisBench implements Callable<Integer> {
                                 serverClasspath,
                                 directory.resolve("cluster"),
                                 "groups.data=" + dataGroups)) {
-                    new WaitingClientScenario(load, valkey, node, cluster).run(rounds, requests);
+                    new WaitingClientScenario(load, valkey, node, cluster).run(rounds, requests); WriteFailoverScenario.run(cluster, kills);
                 }
             }
             if (only.contains("memory") || only.contains("snapshots")) {

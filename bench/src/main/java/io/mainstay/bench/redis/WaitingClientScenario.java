@@ -44,11 +44,7 @@ final class WaitingClientScenario {
             throws IOException, InterruptedException {
         this.load = load;
         load.run(cluster.port(0, "redis"), "-c 1 -n 1", List.of(SET.split(" ")));
-        cluster.awaitBalanced();
-        int leader = 0;
-        while (cluster.metric(leader, "mainstay_group_leader{group=\"keyspace\"}") == 0) {
-            leader++;
-        }
+        int leader = keyspaceLeader(cluster);
         this.targets =
                 List.of(
                         new Target(valkey.name(), valkey.port(), List.of(valkey.process().pid())),
@@ -59,7 +55,15 @@ final class WaitingClientScenario {
                                 List.of(cluster.pid(0), cluster.pid(1), cluster.pid(2))));
     }
 
-    void run(int rounds, int requests) throws IOException, InterruptedException {
+    /// Waits until the leaders are balanced, and returns the node that leads the keys.
+static int keyspaceLeader(MainstayBenchCluster cluster) throws IOException, InterruptedException {
+cluster.awaitBalanced();
+int leader = 0;
+while (cluster.metric(leader, "mainstay_group_leader{group=\"keyspace\"}") == 0) { leader++; }
+return leader;
+}
+
+void run(int rounds, int requests) throws IOException, InterruptedException {
         System.out.println("warm-up");
         for (Target target : targets.subList(1, targets.size())) {
             send(target, SET, 50, requests);
