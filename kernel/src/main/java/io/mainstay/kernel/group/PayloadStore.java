@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Reads the payloads of applied commands by address. A *payload* is the part of a log entry that a
-/// state machine reads back later. A payload is written to the journal, and once more, to a sealed
-/// segment, if it outlives the journal's tail.
+/// state machine reads back later. A payload is written to the journal, and moves to a sealed
+/// segment if it outlives the journal's tail.
 ///
 /// An *address* is a byte position in the concatenation of all entries of a raft group, and is the
 /// same on every replica. A command receives its address when it is decoded, see
