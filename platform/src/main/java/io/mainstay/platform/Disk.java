@@ -28,14 +28,14 @@ public interface Disk {
     void rename(String from, String to) throws IOException;
 
     /// Creates a hard link to a file. Durable after [#syncDirectory(String)] of the new name's directory.
-///
-/// @return false if the file system cannot link these names, or does not count links
-boolean link(String existing, String name) throws IOException;
+    ///
+    /// @return false if the file system cannot link these names, or does not count links
+    boolean link(String existing, String name) throws IOException;
 
-/// Whether a file has more than one name.
-boolean hasOtherLinks(String name) throws IOException;
+    /// Whether a file has more than one name.
+    boolean hasOtherLinks(String name) throws IOException;
 
-void syncDirectory(String directory) throws IOException;
+    void syncDirectory(String directory) throws IOException;
 
     /// Returns the free space available to this process.
     long usableBytes() throws IOException;

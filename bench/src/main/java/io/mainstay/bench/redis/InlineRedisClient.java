@@ -15,9 +15,11 @@ final class InlineRedisClient implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader in;
 
-    InlineRedisClient(ServerProcess server) throws IOException { this(server.port()); }
+    InlineRedisClient(ServerProcess server) throws IOException {
+        this(server.port());
+    }
 
-InlineRedisClient(int port) throws IOException {
+    InlineRedisClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));

@@ -83,8 +83,10 @@ public final class RedisBench implements Callable<Integer> {
             description = "Data groups of the three nodes in cluster (default: ${DEFAULT-VALUE})")
     private int dataGroups = 8;
 
-@Option(names = "--kills", description = "Kills of the leader in cluster (default: ${DEFAULT-VALUE})")
-private int kills = 5;
+    @Option(
+            names = "--kills",
+            description = "Kills of the leader in cluster (default: ${DEFAULT-VALUE})")
+    private int kills = 5;
 
     @Override
     public Integer call() throws Exception {
@@ -115,7 +117,8 @@ private int kills = 5;
                                 serverClasspath,
                                 directory.resolve("cluster"),
                                 "groups.data=" + dataGroups)) {
-                    new WaitingClientScenario(load, valkey, node, cluster).run(rounds, requests); WriteFailoverScenario.run(cluster, kills);
+                    new WaitingClientScenario(load, valkey, node, cluster).run(rounds, requests);
+                    WriteFailoverScenario.run(cluster, kills);
                 }
             }
             if (only.contains("memory") || only.contains("snapshots")) {

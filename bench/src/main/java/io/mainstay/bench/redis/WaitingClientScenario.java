@@ -56,14 +56,17 @@ final class WaitingClientScenario {
     }
 
     /// Waits until the leaders are balanced, and returns the node that leads the keys.
-static int keyspaceLeader(MainstayBenchCluster cluster) throws IOException, InterruptedException {
-cluster.awaitBalanced();
-int leader = 0;
-while (cluster.metric(leader, "mainstay_group_leader{group=\"keyspace\"}") == 0) { leader++; }
-return leader;
-}
+    static int keyspaceLeader(MainstayBenchCluster cluster)
+            throws IOException, InterruptedException {
+        cluster.awaitBalanced();
+        int leader = 0;
+        while (cluster.metric(leader, "mainstay_group_leader{group=\"keyspace\"}") == 0) {
+            leader++;
+        }
+        return leader;
+    }
 
-void run(int rounds, int requests) throws IOException, InterruptedException {
+    void run(int rounds, int requests) throws IOException, InterruptedException {
         System.out.println("warm-up");
         for (Target target : targets.subList(1, targets.size())) {
             send(target, SET, 50, requests);

@@ -87,29 +87,34 @@ class SealedSegmentsTest {
         assertFailsOnASegment("journal", "verify", "--data", restored + "/data");
     }
 
-    @Test @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-void linkedSegmentsSurviveAKillAndAreBackedUpAsCopies() throws Exception {
-Path restored = directory.resolve("restored");
-try (var cluster = TestCluster.processes(directory, 1, SMALL_JOURNAL)) {
-NodeProcess node = cluster.node(1);
-produce(node, 0, 2_500);
-awaitMetric(node, "segments_bytes", bytes -> bytes > 160e6);
-node.kill();
-assertThat(segments(directory.resolve("n1"))).anyMatch(SealedSegmentsTest::isLinked);
-assertSucceeds("journal", "verify", "--data", directory + "/n1/data");
-node.restart();
-assertRecords(node, 2_500);
-assertSucceeds("backup", directory + "/backup", "--server", node.httpUrl());
-}
-assertThat(Files.size(directory.resolve("backup"))).isLessThan(3_000L * RECORD_BYTES);
-assertSucceeds("restore", directory + "/backup", "--data", restored + "/data");
-assertThat(segments(restored)).isNotEmpty().noneMatch(SealedSegmentsTest::isLinked);
-try (EmbeddedNode node = EmbeddedNode.start(restored, SMALL_JOURNAL)) { assertRecords(node, 2_500); }
-}
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void linkedSegmentsSurviveAKillAndAreBackedUpAsCopies() throws Exception {
+        Path restored = directory.resolve("restored");
+        try (var cluster = TestCluster.processes(directory, 1, SMALL_JOURNAL)) {
+            NodeProcess node = cluster.node(1);
+            produce(node, 0, 2_500);
+            awaitMetric(node, "segments_bytes", bytes -> bytes > 160e6);
+            node.kill();
+            assertThat(segments(directory.resolve("n1"))).anyMatch(SealedSegmentsTest::isLinked);
+            assertSucceeds("journal", "verify", "--data", directory + "/n1/data");
+            node.restart();
+            assertRecords(node, 2_500);
+            assertSucceeds("backup", directory + "/backup", "--server", node.httpUrl());
+        }
+        assertThat(Files.size(directory.resolve("backup"))).isLessThan(3_000L * RECORD_BYTES);
+        assertSucceeds("restore", directory + "/backup", "--data", restored + "/data");
+        assertThat(segments(restored)).isNotEmpty().noneMatch(SealedSegmentsTest::isLinked);
+        try (EmbeddedNode node = EmbeddedNode.start(restored, SMALL_JOURNAL)) {
+            assertRecords(node, 2_500);
+        }
+    }
 
-private static boolean isLinked(Path segment) { return Files.exists(Path.of(segment.toString().replace(".sealed", ".index"))); }
+    private static boolean isLinked(Path segment) {
+        return Files.exists(Path.of(segment.toString().replace(".sealed", ".index")));
+    }
 
-@Test
+    @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void returningReplicaFetchesWhatItLacksIsRepairedAndCanBeRecovered() throws Exception {
         Path third = directory.resolve("n3");

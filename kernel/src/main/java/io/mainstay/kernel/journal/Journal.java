@@ -68,18 +68,18 @@ public interface Journal extends AutoCloseable {
     void read(long recordEnd, ByteBuffer target) throws IOException;
 
     /// Creates a hard link to a segment file. While a link exists, the file is not reused, so its
-/// synced records stay readable after they are released. Callable on any thread.
-///
-/// @param sequence a position in the segment, divided by [JournalStats#segmentBytes]
-/// @return false if the segment was recycled, or the disk has no hard links
-boolean linkSegment(long sequence, String name) throws IOException;
+    /// synced records stay readable after they are released. Callable on any thread.
+    ///
+    /// @param sequence a position in the segment, divided by [JournalStats#segmentBytes]
+    /// @return false if the segment was recycled, or the disk has no hard links
+    boolean linkSegment(long sequence, String name) throws IOException;
 
-/// Returns the position of the first payload byte of a record.
-static long payloadPosition(long recordEnd, int payloadBytes) {
-return recordEnd - RecordFormat.recordBytes(payloadBytes) + RecordFormat.HEADER_BYTES;
-}
+    /// Returns the position of the first payload byte of a record.
+    static long payloadPosition(long recordEnd, int payloadBytes) {
+        return recordEnd - RecordFormat.recordBytes(payloadBytes) + RecordFormat.HEADER_BYTES;
+    }
 
-/// Returns a range of a record's payload. Callable on any thread.
+    /// Returns a range of a record's payload. Callable on any thread.
     ///
     /// @param payloadBytes the payload size of the whole record, which ends at `recordEnd`
     /// @param from the start of the range within the payload

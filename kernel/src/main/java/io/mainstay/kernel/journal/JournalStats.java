@@ -22,6 +22,8 @@ public record JournalStats(
         long bytesCutAtStart,
         boolean full,
         boolean failed) {
-/// Returns the sequence number of the oldest segment.
-public long oldestSegment() { return end / segmentBytes - segments + 1; }
+    /// Returns the sequence number of the oldest segment.
+    public long oldestSegment() {
+        return end / segmentBytes - segments + 1;
+    }
 }

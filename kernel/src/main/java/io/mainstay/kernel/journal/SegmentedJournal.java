@@ -471,11 +471,11 @@ public final class SegmentedJournal implements Journal {
         return reader.payloadRange(recordEnd, payloadBytes, from, bytes);
     }
 
-@Override
-public synchronized boolean linkSegment(long sequence, String name) throws IOException {
-Segment segment = segments.get(sequence);
-return segment != null && disk.link(segment.name(), name);
-}
+    @Override
+    public synchronized boolean linkSegment(long sequence, String name) throws IOException {
+        Segment segment = segments.get(sequence);
+        return segment != null && disk.link(segment.name(), name);
+    }
 
     @Override
     public synchronized void release(int released, long position) {

@@ -348,14 +348,14 @@ final class SpareSegmentPool {
     /// Recycles the oldest segment. The rename is durable on return. Segments are thus removed in
     /// order: a power failure leaves no gap, and new content never appears under the old name.
     ///
-/// A file with [another link][Journal#linkSegment] only loses its name in the journal.
-void recycle(Segment segment) throws IOException {
-if (disk.hasOtherLinks(segment.name())) {
-segment.file().close();
-disk.delete(segment.name());
-disk.syncDirectory(Segment.DIRECTORY);
-return;
-}
+    /// A file with [another link][Journal#linkSegment] only loses its name in the journal.
+    void recycle(Segment segment) throws IOException {
+        if (disk.hasOtherLinks(segment.name())) {
+            segment.file().close();
+            disk.delete(segment.name());
+            disk.syncDirectory(Segment.DIRECTORY);
+            return;
+        }
         String name = nextName();
         disk.rename(segment.name(), name);
         disk.syncDirectory(Segment.DIRECTORY);

@@ -57,8 +57,10 @@ class ForwardingJournal implements Journal {
         journal.read(recordEnd, target);
     }
 
-@Override
-public boolean linkSegment(long sequence, String name) throws IOException { return journal.linkSegment(sequence, name); }
+    @Override
+    public boolean linkSegment(long sequence, String name) throws IOException {
+        return journal.linkSegment(sequence, name);
+    }
 
     @Override
     public @Nullable UncheckedRange payloadRange(

@@ -20,7 +20,13 @@ class SegmentSimulationTest {
 
     @Test
     void soleVoterKeepsPayloadsThroughPowerCuts() {
-        SimChecker.Counts counts = run("soleVoterKeepsPayloadsThroughPowerCuts", 1, SegmentSimulationTest::unsyncedReleases); assertThat(counts.sealedBytes).isPositive(); assertThat(counts.linkedSegments).isPositive();
+        SimChecker.Counts counts =
+                run(
+                        "soleVoterKeepsPayloadsThroughPowerCuts",
+                        1,
+                        SegmentSimulationTest::unsyncedReleases);
+        assertThat(counts.sealedBytes).isPositive();
+        assertThat(counts.linkedSegments).isPositive();
     }
 
     private static void unsyncedReleases(FaultMix mix) {

@@ -36,7 +36,8 @@ public final class SimChecker {
         long rebuilds;
         long relocatedBytes;
         long sealedBytes;
-        long segmentRepairs; long linkedSegments;
+        long segmentRepairs;
+        long linkedSegments;
         long large;
         long largeForwarded;
 
@@ -65,7 +66,8 @@ public final class SimChecker {
             rebuilds += other.rebuilds;
             relocatedBytes += other.relocatedBytes;
             sealedBytes += other.sealedBytes;
-            segmentRepairs += other.segmentRepairs; linkedSegments += other.linkedSegments;
+            segmentRepairs += other.segmentRepairs;
+            linkedSegments += other.linkedSegments;
             large += other.large;
             largeForwarded += other.largeForwarded;
         }

@@ -45,7 +45,8 @@ final class SimSegments {
     void onStarted(SegmentMaintenance segments) {
         long from = (simulation.mix.sealingFromMs + 200L * (node - 1)) * SimScheduler.MS;
         segments.stores().enableWhen(() -> simulation.scheduler.now() >= from);
-        segments.stores().enableLinksWhen(() -> true); segments.configureScrub(1 << 20, Duration.ofMillis(300));
+        segments.stores().enableLinksWhen(() -> true);
+        segments.configureScrub(1 << 20, Duration.ofMillis(300));
         counted = segments.stats();
     }
 
@@ -54,7 +55,9 @@ final class SimSegments {
                 simulation.mix.bitRotMs > 0 || stats.corrupt().isEmpty(), "%s", stats.corrupt());
         simulation.checker.counts.sealedBytes += stats.sealedBytes() - counted.sealedBytes();
         simulation.checker.counts.segmentRepairs += stats.repairs() - counted.repairs();
-        counted = stats; simulation.checker.counts.linkedSegments += disk.list("segments/1").stream().filter(name -> name.endsWith(".index")).count();
+        counted = stats;
+        simulation.checker.counts.linkedSegments +=
+                disk.list("segments/1").stream().filter(name -> name.endsWith(".index")).count();
     }
 
     /// Changes a byte of a data group's segment, or empties the file.
@@ -79,9 +82,12 @@ final class SimSegments {
     }
 
     /// Excludes a linked file, which may still be a part of the journal and has bytes that nothing reads.
-private boolean isOwnFile(String name) { return name.endsWith(".index") || (name.endsWith(".sealed") && !disk.exists(name.replace(".sealed", ".index"))); }
+    private boolean isOwnFile(String name) {
+        return name.endsWith(".index")
+                || (name.endsWith(".sealed") && !disk.exists(name.replace(".sealed", ".index")));
+    }
 
-boolean hasCorruption() {
+    boolean hasCorruption() {
         return corrupted.entrySet().stream()
                 .anyMatch(
                         each ->

@@ -53,8 +53,8 @@ public final class SteppedNode {
     /// Whether the format level allows sealed segments.
     public boolean sealing;
 
-/// Whether sealed segments may be links to journal segments.
-public boolean linking;
+    /// Whether sealed segments may be links to journal segments.
+    public boolean linking;
 
     public MemoryTree memory = MemoryTree.ofJvm(0);
 
@@ -101,7 +101,8 @@ public boolean linking;
                                     wrapper.apply(machines.getLast()), payloadMachines.getLast());
                         },
                         new Wiring());
-        groups.segments().stores().enableWhen(() -> sealing); groups.segments().stores().enableLinksWhen(() -> linking);
+        groups.segments().stores().enableWhen(() -> sealing);
+        groups.segments().stores().enableLinksWhen(() -> linking);
         for (int i = 0; i < 1_000 && !leadsAllGroups(); i++) {
             clock.advance(Duration.ofMillis(10));
             iterate();

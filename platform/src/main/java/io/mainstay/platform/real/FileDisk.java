@@ -123,20 +123,25 @@ public final class FileDisk implements Disk {
         Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
     }
 
-@Override
-public boolean link(String existing, String name) throws IOException {
-try { Files.createLink(path(name), path(existing)); }
-catch (FileSystemException | UnsupportedOperationException e) {
-LOG.debug("Cannot link {} to {}", name, existing, e);
-return false; }
-if (!hasOtherLinks(existing)) { delete(name); return false; }
-return true;
-}
+    @Override
+    public boolean link(String existing, String name) throws IOException {
+        try {
+            Files.createLink(path(name), path(existing));
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            LOG.debug("Cannot link {} to {}", name, existing, e);
+            return false;
+        }
+        if (!hasOtherLinks(existing)) {
+            delete(name);
+            return false;
+        }
+        return true;
+    }
 
-@Override
-public boolean hasOtherLinks(String name) throws IOException {
-return (int) Files.getAttribute(path(name), "unix:nlink") > 1;
-}
+    @Override
+    public boolean hasOtherLinks(String name) throws IOException {
+        return (int) Files.getAttribute(path(name), "unix:nlink") > 1;
+    }
 
     @Override
     public void syncDirectory(String directory) throws IOException {

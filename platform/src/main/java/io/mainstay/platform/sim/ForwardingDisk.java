@@ -43,11 +43,15 @@ public class ForwardingDisk implements Disk {
         disk.rename(from, to);
     }
 
-@Override
-public boolean link(String existing, String name) throws IOException { return disk.link(existing, name); }
+    @Override
+    public boolean link(String existing, String name) throws IOException {
+        return disk.link(existing, name);
+    }
 
-@Override
-public boolean hasOtherLinks(String name) throws IOException { return disk.hasOtherLinks(name); }
+    @Override
+    public boolean hasOtherLinks(String name) throws IOException {
+        return disk.hasOtherLinks(name);
+    }
 
     @Override
     public void syncDirectory(String directory) throws IOException {

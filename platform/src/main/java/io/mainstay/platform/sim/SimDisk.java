@@ -1,6 +1,5 @@
 package io.mainstay.platform.sim;
 
-import java.util.Collections;
 import io.mainstay.platform.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +9,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -161,18 +161,20 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-public synchronized boolean link(String existing, String name) throws IOException {
-if (exists(name)) { return false; }
-change(new DirectoryChange(node(existing), null, name));
-return true;
-}
+    public synchronized boolean link(String existing, String name) throws IOException {
+        if (exists(name)) {
+            return false;
+        }
+        change(new DirectoryChange(node(existing), null, name));
+        return true;
+    }
 
-@Override
-public synchronized boolean hasOtherLinks(String name) throws IOException {
-return Collections.frequency(visible.values(), node(name)) > 1;
-}
+    @Override
+    public synchronized boolean hasOtherLinks(String name) throws IOException {
+        return Collections.frequency(visible.values(), node(name)) > 1;
+    }
 
-private void change(DirectoryChange change) {
+    private void change(DirectoryChange change) {
         change.apply(visible);
         unsynced.add(change);
     }
@@ -192,7 +194,8 @@ private void change(DirectoryChange change) {
     @Override
     public synchronized long usableBytes() {
         long used = usedByOthers;
-        for (SimInode node : new HashSet<>(visible.values())) { used += node.size();
+        for (SimInode node : new HashSet<>(visible.values())) {
+            used += node.size();
         }
         return Math.max(0, totalBytes - used);
     }

@@ -1,12 +1,12 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.kernel.group.segment.SegmentExport;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.group.segment.SegmentDirectory;
+import io.mainstay.kernel.group.segment.SegmentExport;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 
@@ -108,8 +108,10 @@ final class BackupFileCopier {
     void copyNewFiles(BackupFrameSink to) throws IOException {
         for (String name : fileNames()) {
             boolean isOfSegments = SegmentDirectory.contains(name) && groupOf(name) != NO_GROUP;
-if (isOfSegments && verifiedGroups.add(groupOf(name))) { copySegments(groupOf(name), to); }
-if (copied.add(name) && !isOfSegments) {
+            if (isOfSegments && verifiedGroups.add(groupOf(name))) {
+                copySegments(groupOf(name), to);
+            }
+            if (copied.add(name) && !isOfSegments) {
                 copy(name, to);
             }
         }
@@ -118,12 +120,17 @@ if (copied.add(name) && !isOfSegments) {
     /// Verifies each sealed segment just before its copy, so that the disk reads it once.
     private void copySegments(int group, BackupFrameSink to) throws IOException {
         SegmentDirectory segments = new SegmentDirectory(RealPlatform.at(directory).disk(), group);
-        SegmentExport export = new SegmentExport(segments, (name, position, chunk) -> writeChunk(to, name, position, chunk)); for (SealedSegment segment : segments.segments()) {
+        SegmentExport export =
+                new SegmentExport(
+                        segments, (name, position, chunk) -> writeChunk(to, name, position, chunk));
+        for (SealedSegment segment : segments.segments()) {
             Optional<String> error = segments.findCorruption(segment);
             if (error.isPresent()) {
                 corruption.onCorrupt(group, segment, error.get());
             }
-            export.write(segment); } export.writeManifest();
+            export.write(segment);
+        }
+        export.writeManifest();
     }
 
     private void copy(String name, BackupFrameSink to) throws IOException {

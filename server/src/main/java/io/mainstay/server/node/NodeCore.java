@@ -292,7 +292,10 @@ public record NodeCore(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
         groups.segments()
                 .stores()
-                .enableWhen(() -> placement.placement().level() >= FormatLevel.V0_3); groups.segments().stores().enableLinksWhen(() -> placement.placement().level() >= FormatLevel.V0_4);
+                .enableWhen(() -> placement.placement().level() >= FormatLevel.V0_3);
+        groups.segments()
+                .stores()
+                .enableLinksWhen(() -> placement.placement().level() >= FormatLevel.V0_4);
         groups.segments()
                 .configureScrub(
                         config.values().number("disk.scrub-bytes-per-second"),

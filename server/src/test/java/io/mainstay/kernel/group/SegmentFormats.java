@@ -20,6 +20,7 @@ import java.util.List;
 /// The formats of sealed segments, for the golden-byte tests.
 public final class SegmentFormats {
     private static final ByteBuffer BYTES = ByteBuffer.wrap(new byte[] {1, 2, 3});
+    private static final SealedSegment LINKED = new SealedSegment(5, 7, 1_000, 1_003, 1, 31, 9);
 
     public static final List<GoldenFormat<?>> ALL =
             List.of(
@@ -29,19 +30,35 @@ public final class SegmentFormats {
                                     SegmentFormats::encodeFile,
                                     SegmentFormats::decodeFile)
                             .withExamples(List.of(new Payload(1_000, BYTES))),
-                    GoldenFormat.of("stored/linked-segment-index", LinkedPayload.class, SegmentFormats::encodeLinkedIndex, SegmentFormats::decodeLinkedIndex).withExamples(List.of(new LinkedPayload(1_000, 4_096))), GoldenFormat.of(
+                    GoldenFormat.of(
+                                    "stored/linked-segment-index",
+                                    LinkedPayload.class,
+                                    SegmentFormats::encodeLinkedIndex,
+                                    SegmentFormats::decodeLinkedIndex)
+                            .withExamples(List.of(new LinkedPayload(1_000, 4_096))),
+                    GoldenFormat.of(
                                     "stored/segment-manifest",
                                     Manifest.class,
-                                    value ->
-                                            new SegmentManifest(
-                                                            value.sealedEnd, List.of(value.segment))
-                                                    .encode(),
+                                    SegmentFormats::encodeManifest,
                                     SegmentFormats::decodeManifest)
                             .withExamples(
                                     List.of(
                                             new Manifest(
                                                     2_000,
-                                                    new SealedSegment(5, 7, 1_000, 1_003, 1, 31, SealedSegment.COPIED)), new Manifest(2_000, new SealedSegment(5, 7, 1_000, 1_003, 1, 31, 9)))),
+                                                    new SealedSegment(
+                                                            5,
+                                                            7,
+                                                            1_000,
+                                                            1_003,
+                                                            1,
+                                                            31,
+                                                            SealedSegment.COPIED)))),
+                    GoldenFormat.of(
+                                    "stored/linked-segment-manifest",
+                                    Manifest.class,
+                                    SegmentFormats::encodeManifest,
+                                    SegmentFormats::decodeManifest)
+                            .withExamples(List.of(new Manifest(2_000, LINKED))),
                     GoldenFormat.of(
                                     "peer/snapshot-segments-response",
                                     Response.class,
@@ -66,7 +83,7 @@ public final class SegmentFormats {
 
     private record LinkedPayload(long address, int filePosition) {}
 
-private record Manifest(long sealedEnd, SealedSegment segment) {}
+    private record Manifest(long sealedEnd, SealedSegment segment) {}
 
     private record Response(long end, long storageClass, Payload payload) {}
 
@@ -78,9 +95,12 @@ private record Manifest(long sealedEnd, SealedSegment segment) {}
         return ByteBuffer.wrap(disk.content("file"));
     }
 
-    private static SegmentInput inputOf(ByteBuffer file) { return (target, position) -> target.put(file.slice((int) position, target.remaining())).position(); }
+    private static SegmentInput inputOf(ByteBuffer file) {
+        return (target, position) ->
+                target.put(file.slice((int) position, target.remaining())).position();
+    }
 
-private static Payload decodeFile(ByteBuffer file) throws IOException {
+    private static Payload decodeFile(ByteBuffer file) throws IOException {
         SegmentInput input = inputOf(file);
         SegmentIndex index = SegmentIndex.load(input, file.remaining(), 1);
         index.requireIntact();
@@ -88,20 +108,24 @@ private static Payload decodeFile(ByteBuffer file) throws IOException {
     }
 
     private static ByteBuffer encodeLinkedIndex(LinkedPayload payload) throws IOException {
-SimDisk disk = new SimDisk(1 << 20);
-SegmentWriter writer = new SegmentWriter(disk.open("file", true));
-writer.addLinked(payload.address, BYTES, payload.filePosition);
-writer.finish();
-return ByteBuffer.wrap(disk.content("file"));
-}
+        SimDisk disk = new SimDisk(1 << 20);
+        SegmentWriter writer = new SegmentWriter(disk.open("file", true));
+        writer.addLinked(payload.address, BYTES, payload.filePosition);
+        writer.finish();
+        return ByteBuffer.wrap(disk.content("file"));
+    }
 
-private static LinkedPayload decodeLinkedIndex(ByteBuffer file) throws IOException {
-SegmentIndex index = SegmentIndex.loadLinked(inputOf(file), new SealedSegment(5, 7, 1_000, 1_003, 1, 31, 9));
-index.requireIntact();
-return new LinkedPayload(index.address(0), index.filePosition(0));
-}
+    private static LinkedPayload decodeLinkedIndex(ByteBuffer file) throws IOException {
+        SegmentIndex index = SegmentIndex.loadLinked(inputOf(file), LINKED);
+        index.requireIntact();
+        return new LinkedPayload(index.address(0), index.filePosition(0));
+    }
 
-private static Manifest decodeManifest(ByteBuffer file) {
+    private static ByteBuffer encodeManifest(Manifest value) {
+        return new SegmentManifest(value.sealedEnd, List.of(value.segment)).encode();
+    }
+
+    private static Manifest decodeManifest(ByteBuffer file) {
         SegmentManifest manifest = SegmentManifest.decode(file);
         return new Manifest(manifest.sealedEnd(), manifest.segments().getFirst());
     }

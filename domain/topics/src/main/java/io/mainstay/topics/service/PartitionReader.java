@@ -39,11 +39,16 @@ final class PartitionReader {
     /// reuse its read-ahead data.
     private final List<WorkerPool> workers;
 
-    private final ReadAhead readAhead; private final ReadFailureLogger failures;
+    private final ReadAhead readAhead;
+    private final ReadFailureLogger failures;
     private final Supplier<TopicsView> topics;
 
     PartitionReader(
-            List<WorkerPool> workers, WorkerPool readAheadWorker, ReadFailureLogger failures, Supplier<TopicsView> topics) { this.readAhead = new ReadAhead(readAheadWorker::submit, SCRATCH::get);
+            List<WorkerPool> workers,
+            WorkerPool readAheadWorker,
+            ReadFailureLogger failures,
+            Supplier<TopicsView> topics) {
+        this.readAhead = new ReadAhead(readAheadWorker::submit, SCRATCH::get);
         this.topics = topics;
         this.workers = workers;
         this.failures = failures;
@@ -158,7 +163,10 @@ final class PartitionReader {
                     StoredRecords records =
                             read.forClient() && !isLarge(locations)
                                     ? LazyBatches.read(snapshot, locations, payloads, SCRATCH.get())
-                                    : readEagerly(snapshot, locations, payloads); if (read.forClient() && records.bytes() > 0) { readAhead.request(snapshot, payloads, records.nextOffset(), maxBytes); }
+                                    : readEagerly(snapshot, locations, payloads);
+                    if (read.forClient() && records.bytes() > 0) {
+                        readAhead.request(snapshot, payloads, records.nextOffset(), maxBytes);
+                    }
                     return found(snapshot, offsets, offset, records, committedOnly);
                 });
     }

@@ -93,7 +93,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final PartitionGroupLookup lookup;
     private final PartitionWatchers watches = new PartitionWatchers();
     private final PartitionReconciler reconciler;
-    private final List<WorkerPool> workers = new ArrayList<>(); private final WorkerPool readAheadWorker;
+    private final List<WorkerPool> workers = new ArrayList<>();
+    private final WorkerPool readAheadWorker;
     private final PartitionReader reader;
     private final ForwardingReader forwardingReader;
     private final UnreadTimeLookup unreadTimes;
@@ -166,8 +167,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         for (int i = 1; i <= READERS; i++) {
             workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
-        this.readAheadWorker = new WorkerPool(platform.threads(), "topic-read-ahead", 1); this.reader =
-                new PartitionReader(workers, readAheadWorker, new ReadFailureLogger(platform.clock()), topics::view);
+        this.readAheadWorker = new WorkerPool(platform.threads(), "topic-read-ahead", 1);
+        this.reader =
+                new PartitionReader(
+                        workers,
+                        readAheadWorker,
+                        new ReadFailureLogger(platform.clock()),
+                        topics::view);
         this.forwardingReader =
                 new ForwardingReader(
                         topics::view,
@@ -575,7 +581,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         compaction.stop();
         compactionTask.close();
         codecs.close();
-        workers.forEach(WorkerPool::close); readAheadWorker.close();
+        workers.forEach(WorkerPool::close);
+        readAheadWorker.close();
     }
 
     /// Returns a live view of the local replicas.

@@ -1,6 +1,5 @@
 package io.mainstay.topics.service;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -163,24 +163,28 @@ class LazyBatchesTest {
         assertThat(journal.checkedReads).isOne();
     }
 
-    @Test void readAheadLoadsOnlyUncachedBatchesAndLimitsItsBacklog() {
-List<Runnable> tasks = new ArrayList<>();
-ReadAhead readAhead = new ReadAhead(tasks::add, () -> ByteBuffer.allocate(1 << 20));
-int twoBatches = locations.get(2).bytes() + locations.get(3).bytes();
-for (int i = 0; i < 100; i++) { readAhead.request(view, journal, locations.get(2).baseOffset(), twoBatches); }
-assertThat(tasks).hasSize(ReadAhead.MAX_PENDING); tasks.getFirst().run();
-assertThat(journal.reads).isZero();
+    @Test
+    void readAheadLoadsOnlyUncachedBatchesAndLimitsItsBacklog() {
+        List<Runnable> tasks = new ArrayList<>();
+        ReadAhead readAhead = new ReadAhead(tasks::add, () -> ByteBuffer.allocate(1 << 20));
+        int twoBatches = locations.get(2).bytes() + locations.get(3).bytes();
+        for (int i = 0; i < 100; i++) {
+            readAhead.request(view, journal, locations.get(2).baseOffset(), twoBatches);
+        }
+        assertThat(tasks).hasSize(ReadAhead.MAX_PENDING);
+        tasks.getFirst().run();
+        assertThat(journal.reads).isZero();
 
-journal.inMemory = false;
-tasks.getLast().run();
-assertThat(journal.reads).isEqualTo(2);
+        journal.inMemory = false;
+        tasks.getLast().run();
+        assertThat(journal.reads).isEqualTo(2);
 
-readAhead.request(view, journal, view.end(), twoBatches);
-readAhead.request(view, journal, 0, twoBatches);
-assertThat(tasks).hasSize(ReadAhead.MAX_PENDING + 1);
-}
+        readAhead.request(view, journal, view.end(), twoBatches);
+        readAhead.request(view, journal, 0, twoBatches);
+        assertThat(tasks).hasSize(ReadAhead.MAX_PENDING + 1);
+    }
 
-@Test
+    @Test
     void corruptBytesAreNeverSent() throws IOException {
         BatchLocation location = locations.get(4);
         for (int at = BatchHeader.MAGIC_AT; at <= BatchHeader.BYTES; at++) {

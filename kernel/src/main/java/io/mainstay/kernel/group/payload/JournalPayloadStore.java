@@ -271,9 +271,11 @@ public final class JournalPayloadStore implements PayloadStore {
         releaseBefore(sealed);
     }
 
-    public PayloadLocator newLocator() { return reader.newLocator(); }
+    public PayloadLocator newLocator() {
+        return reader.newLocator();
+    }
 
-/// See [PayloadRepair#fetch].
+    /// See [PayloadRepair#fetch].
     public CompletableFuture<PayloadRecord.Content> fetchFromPeers(
             long address, int bytes, IOException cause) {
         return reader.fetchFromPeers(address, bytes, cause);

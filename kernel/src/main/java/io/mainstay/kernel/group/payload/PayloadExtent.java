@@ -183,10 +183,12 @@ final class PayloadExtent implements PayloadRecord {
         }
 
         @Override
-        public ByteBuffer slice(long address, int count) { return bytes.slice(positionOf(address), count); }
+        public ByteBuffer slice(long address, int count) {
+            return bytes.slice(positionOf(address), count);
+        }
 
-/// Returns the position of an address in the batch.
-int positionOf(long address) {
+        /// Returns the position of an address in the batch.
+        int positionOf(long address) {
             int wanted = (int) (address - start);
             int low = 0;
             int high = entries.length / 2 - 1;

@@ -71,9 +71,11 @@ final class PayloadReader {
         }
     }
 
-    PayloadLocator newLocator() { return new PayloadLocator(journal, address -> recordOf(spanOf(address), address)); }
+    PayloadLocator newLocator() {
+        return new PayloadLocator(journal, address -> recordOf(spanOf(address), address));
+    }
 
-long sealedBelow() {
+    long sealedBelow() {
         return sealedBelow;
     }
 

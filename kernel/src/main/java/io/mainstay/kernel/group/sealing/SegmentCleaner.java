@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.sealing;
 
-import java.util.Optional;
 import io.mainstay.kernel.group.segment.LinkedFileUsage;
 import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.group.segment.SegmentIndex;
@@ -18,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -61,7 +60,8 @@ final class SegmentCleaner {
     private final JobSteps steps;
     private final SealingSource source;
     private final SegmentStore store;
-    private final LinkedFileUsage links; private final LongAdder rewrittenBytes;
+    private final LinkedFileUsage links;
+    private final LongAdder rewrittenBytes;
     private final LongAdder repairs;
     private final SplittableRandom random;
     private final Map<SealedSegment, Measurement> measured = new LinkedHashMap<>();
@@ -79,7 +79,12 @@ final class SegmentCleaner {
     private volatile long garbageBytes;
 
     SegmentCleaner(
-            JobSteps steps, SealingSource source, LinkedFileUsage links, LongAdder rewrittenBytes, LongAdder repairs) { this.links = links;
+            JobSteps steps,
+            SealingSource source,
+            LinkedFileUsage links,
+            LongAdder rewrittenBytes,
+            LongAdder repairs) {
+        this.links = links;
         this.steps = steps;
         this.source = source;
         this.store = source.payloads().segments();
@@ -93,7 +98,7 @@ final class SegmentCleaner {
     }
 
     /// Excludes linked segments, whose garbage counts for their shared file. Any thread.
-long garbageBytes() {
+    long garbageBytes() {
         return garbageBytes;
     }
 
@@ -216,7 +221,11 @@ long garbageBytes() {
         long lost = garbage - measured.getOrDefault(segment, UNMEASURED).garbageBytes;
         // An empty segment stays stale, in case its deletion fails.
         measured.put(segment, new Measurement(garbage, live.isEmpty() ? -1 : appliedOffset));
-        if (segment.isLinked()) { links.onMeasured(store, segment, live.stream().mapToLong(LivePayload::bytes).sum()); } else { garbageBytes = garbageBytes + lost; }
+        if (segment.isLinked()) {
+            links.onMeasured(store, segment, live.stream().mapToLong(LivePayload::bytes).sum());
+        } else {
+            garbageBytes = garbageBytes + lost;
+        }
         if (live.isEmpty() || lost > segment.bytes() / SHRINK_DIVISOR) {
             List<SealedSegment> peers = byClass.getOrDefault(segment.storageClass(), List.of());
             int at = peers.indexOf(segment);
@@ -250,25 +259,47 @@ long garbageBytes() {
         return CompletableFuture.allOf();
     }
 
-    SegmentStore store() { return store; }
+    SegmentStore store() {
+        return store;
+    }
 
-boolean canCompact(SealedSegment segment) { return backoff.isDue() && isBelowSnapshot(segment) && !store.isCorrupt(segment); }
+    boolean canCompact(SealedSegment segment) {
+        return backoff.isDue() && isBelowSnapshot(segment) && !store.isCorrupt(segment);
+    }
 
-CompletableFuture<?> compact(SealedSegment segment) { return backoff.track(steps.onIoThread(() -> rewrite(List.of(segment)))); }
+    CompletableFuture<?> compact(SealedSegment segment) {
+        return backoff.track(steps.onIoThread(() -> rewrite(List.of(segment))));
+    }
 
-/// Rewrites the copied segment with the largest share of garbage.
-CompletableFuture<?> compact() {
-return sparsest().<CompletableFuture<?>>map(this::compact).orElseGet(() -> backoff.track(CompletableFuture.failedFuture(new IOException("they are corrupt"))));
-}
+    /// Rewrites the copied segment with the largest share of garbage.
+    CompletableFuture<?> compact() {
+        return sparsest()
+                .<CompletableFuture<?>>map(this::compact)
+                .orElseGet(
+                        () ->
+                                backoff.track(
+                                        CompletableFuture.failedFuture(
+                                                new IOException("they are corrupt"))));
+    }
 
-/// Returns the share of garbage in the segment that [#compact()] would rewrite.
-double maxGarbageShare() { return sparsest().map(this::garbageShareOf).orElse(0.0); }
+    /// Returns the share of garbage in the segment that [#compact()] would rewrite.
+    double maxGarbageShare() {
+        return sparsest().map(this::garbageShareOf).orElse(0.0);
+    }
 
-private Optional<SealedSegment> sparsest() {
-return measured.keySet().stream().filter(each -> !each.isLinked() && garbageShareOf(each) > 0 && !store.isCorrupt(each)).max(Comparator.comparingDouble(this::garbageShareOf));
-}
+    private Optional<SealedSegment> sparsest() {
+        return measured.keySet().stream()
+                .filter(
+                        each ->
+                                !each.isLinked()
+                                        && garbageShareOf(each) > 0
+                                        && !store.isCorrupt(each))
+                .max(Comparator.comparingDouble(this::garbageShareOf));
+    }
 
-private double garbageShareOf(SealedSegment segment) { return (double) measured.getOrDefault(segment, UNMEASURED).garbageBytes / segment.bytes(); }
+    private double garbageShareOf(SealedSegment segment) {
+        return (double) measured.getOrDefault(segment, UNMEASURED).garbageBytes / segment.bytes();
+    }
 
     private CompletableFuture<?> repair(SealedSegment segment) {
         // Only after a failure, so that a transient read error marks nothing.
@@ -320,7 +351,10 @@ private double garbageShareOf(SealedSegment segment) { return (double) measured.
                                         .forEach(this::forget));
     }
 
-    private void forget(SealedSegment segment) { if (measured.remove(segment) instanceof Measurement last && !segment.isLinked()) { garbageBytes = garbageBytes - last.garbageBytes; }
+    private void forget(SealedSegment segment) {
+        if (measured.remove(segment) instanceof Measurement last && !segment.isLinked()) {
+            garbageBytes = garbageBytes - last.garbageBytes;
+        }
         fronts.remove(segment);
         repairAttempts.remove(segment);
     }

@@ -25,7 +25,8 @@ final class SegmentCopy {
     private final List<LivePayload> payloads;
     private final SegmentBatch batch;
     private final Commit commit;
-    private LinkPlanner.@Nullable Plan links; private int next;
+    private LinkPlanner.@Nullable Plan links;
+    private int next;
     private boolean keepsCorrupt;
     private boolean isRepair;
     private int repaired;
@@ -44,9 +45,12 @@ final class SegmentCopy {
     }
 
     /// Leaves the payloads that a plan selects in their journal segments.
-SegmentCopy links(LinkPlanner.Plan plan) { links = plan; return this; }
+    SegmentCopy links(LinkPlanner.Plan plan) {
+        links = plan;
+        return this;
+    }
 
-/// Copies the payloads of a corrupt journal record as they are, marked as corrupt.
+    /// Copies the payloads of a corrupt journal record as they are, marked as corrupt.
     SegmentCopy keepsCorrupt(boolean keeps) {
         keepsCorrupt = keeps;
         return this;
@@ -87,7 +91,10 @@ SegmentCopy links(LinkPlanner.Plan plan) { links = plan; return this; }
 
     private CompletableFuture<Long> copy() throws IOException {
         for (; next < payloads.size(); next++) {
-            LivePayload payload = payloads.get(next); if (links != null && links.tryAdd(payload, batch)) { continue; }
+            LivePayload payload = payloads.get(next);
+            if (links != null && links.tryAdd(payload, batch)) {
+                continue;
+            }
             ByteBuffer bytes;
             try {
                 bytes = read(payload);

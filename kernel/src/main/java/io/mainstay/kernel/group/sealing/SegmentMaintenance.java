@@ -35,8 +35,6 @@ public final class SegmentMaintenance {
     private static final int POLLS_PER_CHECK = 10;
     private static final int GROWTH_DIVISOR = 256;
 
-    
-
     private record Replica(SegmentSealer sealer, SegmentCleaner cleaner) {}
 
     private final JobSteps steps;
@@ -44,7 +42,9 @@ public final class SegmentMaintenance {
     private final Supplier<List<SealingSource>> sources;
     private final SegmentScrubber scrubber;
     private final ConversionGuard conversion;
-    private final SegmentCompactor compactor; private final LinkPlanner links; private final List<Lane> lanes;
+    private final SegmentCompactor compactor;
+    private final LinkPlanner links;
+    private final List<Lane> lanes;
     private final Set<Integer> acceptedDamage = new ConcurrentSkipListSet<>();
     private final LongAdder sealedBytes = new LongAdder();
     private final LongAdder rewrittenBytes = new LongAdder();
@@ -70,7 +70,9 @@ public final class SegmentMaintenance {
         this.sources = sources;
         this.scrubber = new SegmentScrubber(steps, stores);
         this.conversion = new ConversionGuard(steps, stores);
-        this.compactor = new SegmentCompactor(steps, stores, this::cleaners); this.links = new LinkPlanner(steps, stores, compactor::minLinkedShare); this.lanes =
+        this.compactor = new SegmentCompactor(steps, stores, this::cleaners);
+        this.links = new LinkPlanner(steps, stores, compactor::minLinkedShare);
+        this.lanes =
                 List.of(
                         new Lane(this::startSealing),
                         new Lane(this::startCleaning),
@@ -157,13 +159,9 @@ public final class SegmentMaintenance {
         return null;
     }
 
-    
-
     private Stream<SegmentCleaner> cleaners() {
         return replicas.values().stream().map(Replica::cleaner);
     }
-
-    
 
     /// Whether a replica is still sealing its own payloads, which it then need not fetch.
     public boolean isSealing(JournalPayloadStore payloads) {
@@ -206,12 +204,15 @@ public final class SegmentMaintenance {
     }
 
     /// Returns the size of all sealed segments.
-    public long bytes() { return compactor.bytes(); }
+    public long bytes() {
+        return compactor.bytes();
+    }
 
     public SegmentStats stats() {
         return new SegmentStats(
                 stores.all().stream().mapToInt(store -> store.segments().size()).sum(),
-                bytes(), compactor.garbageBytes(),
+                bytes(),
+                compactor.garbageBytes(),
                 sealedBytes.sum(),
                 rewrittenBytes.sum(),
                 scrubber.scrubbedBytes(),

@@ -14,7 +14,11 @@ import java.time.Duration;
 ///     before the first retry of a failed job
 /// @param minLinkedShare the part of a journal segment that must stay live for it to be linked
 public record SegmentPolicy(
-        long tailBytes, long segmentBytes, long windowBytes, Duration checkInterval, double minLinkedShare) {
+        long tailBytes,
+        long segmentBytes,
+        long windowBytes,
+        Duration checkInterval,
+        double minLinkedShare) {
     /// Bounds a segment's index, which is loaded as a whole.
     static final int MAX_PAYLOADS = 1 << 16;
 
@@ -23,7 +27,8 @@ public record SegmentPolicy(
                 config.payloadSpanBytes(),
                 Math.min(config.snapshotLogBytes(), 64 << 20),
                 8 << 20,
-                Duration.ofSeconds(5), 2.0 / 3);
+                Duration.ofSeconds(5),
+                2.0 / 3);
     }
 
     boolean isFull(long bytes, int payloads) {

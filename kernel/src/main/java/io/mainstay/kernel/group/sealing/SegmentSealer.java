@@ -13,9 +13,11 @@ final class SegmentSealer {
     private final JobSteps steps;
     private final SealingSource source;
     private final JournalPayloadStore payloads;
-    private final LinkPlanner links; private final LongAdder sealedBytes;
+    private final LinkPlanner links;
+    private final LongAdder sealedBytes;
 
-    SegmentSealer(JobSteps steps, SealingSource source, LinkPlanner links, LongAdder sealedBytes) { this.links = links;
+    SegmentSealer(JobSteps steps, SealingSource source, LinkPlanner links, LongAdder sealedBytes) {
+        this.links = links;
         this.steps = steps;
         this.source = source;
         this.payloads = source.payloads();
@@ -46,8 +48,13 @@ final class SegmentSealer {
 
     private CompletableFuture<Long> copy(long from, LivePayloadScan.Result scan) {
         LinkPlanner.Plan plan = links.plan(scan.payloads(), payloads.newLocator());
-SegmentCopy.Commit commit = batch -> { payloads.segments().append(batch, from, scan.end()); plan.onCommitted(); };
-return new SegmentCopy(steps, source, scan.payloads(), commit).links(plan)
+        SegmentCopy.Commit commit =
+                batch -> {
+                    payloads.segments().append(batch, from, scan.end());
+                    plan.onCommitted();
+                };
+        return new SegmentCopy(steps, source, scan.payloads(), commit)
+                .links(plan)
                 // Only after two failures, so that a transient read error marks nothing.
                 .keepsCorrupt(backoff.persistentError() != null)
                 .start();

@@ -17,7 +17,8 @@ final class OpenSegmentCache {
 
     private record Key(SegmentStore store, SealedSegment segment) {
         long indexBytes() {
-            return (long) segment.count() * (SegmentIndex.ENTRY_BYTES + (segment.isLinked() ? Integer.BYTES : 0));
+            return (long) segment.count()
+                    * (SegmentIndex.ENTRY_BYTES + (segment.isLinked() ? Integer.BYTES : 0));
         }
     }
 
@@ -59,10 +60,7 @@ final class OpenSegmentCache {
             throws IOException {
         Disk.File file = directory.disk().open(directory.file(segment), false);
         try {
-            return new OpenSegment(
-                    file,
-                    directory.loadIndex(segment, file),
-                    new AtomicInteger(1));
+            return new OpenSegment(file, directory.loadIndex(segment, file), new AtomicInteger(1));
         } catch (IOException | RuntimeException | Error e) {
             file.close();
             throw e;

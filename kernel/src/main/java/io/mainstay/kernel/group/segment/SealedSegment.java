@@ -10,16 +10,31 @@ package io.mainstay.kernel.group.segment;
 /// @param bytes the size of the payloads and their index
 /// @param journalSegment the sequence number of the journal segment that the file is a hard link
 ///     to, or [#COPIED]
-public record SealedSegment(long number, long storageClass, long start, long end, int count, long bytes, long journalSegment) {
-/// Marks a segment whose payloads were copied into a file of their own.
-public static final long COPIED = 0;
+public record SealedSegment(
+        long number,
+        long storageClass,
+        long start,
+        long end,
+        int count,
+        long bytes,
+        long journalSegment) {
+    /// Marks a segment whose payloads were copied into a file of their own.
+    public static final long COPIED = 0;
 
-public boolean isLinked() { return journalSegment != COPIED; }
+    public boolean isLinked() {
+        return journalSegment != COPIED;
+    }
 
-long payloadBytes() { return bytes - (long) count * SegmentIndex.ENTRY_BYTES - SegmentIndex.FOOTER_BYTES; }
+    long payloadBytes() {
+        return bytes - (long) count * SegmentIndex.ENTRY_BYTES - SegmentIndex.FOOTER_BYTES;
+    }
 
-SealedSegment asCopied() { return new SealedSegment(number, storageClass, start, end, count, bytes, COPIED); }
+    SealedSegment asCopied() {
+        return new SealedSegment(number, storageClass, start, end, count, bytes, COPIED);
+    }
 
-SealedSegment truncatedTo(long address) {
-return new SealedSegment(number, storageClass, start, Math.min(end, address), count, bytes, journalSegment); }
+    SealedSegment truncatedTo(long address) {
+        return new SealedSegment(
+                number, storageClass, start, Math.min(end, address), count, bytes, journalSegment);
+    }
 }

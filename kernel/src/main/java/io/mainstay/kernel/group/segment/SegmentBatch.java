@@ -1,20 +1,19 @@
 package io.mainstay.kernel.group.segment;
 
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
-import io.mainstay.kernel.journal.Journal;
-import java.util.Objects;
 import io.mainstay.common.Check;
+import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 
 /// New segments that are committed together, one for each storage class and linked file. They are temporary files
 /// until [SegmentStore] commits them, and [#close] deletes those that remain. Thread-safe.
@@ -23,9 +22,15 @@ public final class SegmentBatch implements AutoCloseable {
 
     private record Key(long storageClass, long journalSegment) {}
 
-/// @param name the file that `writer` writes: the whole segment, or the index of a linked one
-/// @param link the hard link to `journalSegment`; null if the payloads are copied
-record Output(long storageClass, String name, Disk.File file, SegmentWriter writer, long journalSegment, @Nullable String link) {}
+    /// @param name the file that `writer` writes: the whole segment, or the index of a linked one
+    /// @param link the hard link to `journalSegment`; null if the payloads are copied
+    record Output(
+            long storageClass,
+            String name,
+            Disk.File file,
+            SegmentWriter writer,
+            long journalSegment,
+            @Nullable String link) {}
 
     private final SegmentStore store;
     private final Map<Key, Output> outputs = new LinkedHashMap<>();
@@ -51,41 +56,62 @@ record Output(long storageClass, String name, Disk.File file, SegmentWriter writ
     }
 
     /// Prepares a segment for [#addLinked]. Returns false if the journal cannot link the file.
-public synchronized boolean link(long storageClass, Journal journal, long journalSegment) throws IOException {
-requireOpen();
-Key key = new Key(storageClass, journalSegment);
-if (!outputs.containsKey(key)) {
-String link = store.newTemporaryFile();
-// The index comes first, because opening it creates the directory.
-open(key, link);
-if (!journal.linkSegment(journalSegment, link)) { discard(Objects.requireNonNull(outputs.remove(key))); }
-}
-return outputs.containsKey(key);
-}
+    public synchronized boolean link(long storageClass, Journal journal, long journalSegment)
+            throws IOException {
+        requireOpen();
+        Key key = new Key(storageClass, journalSegment);
+        if (!outputs.containsKey(key)) {
+            String link = store.newTemporaryFile();
+            // The index comes first, because opening it creates the directory.
+            open(key, link);
+            if (!journal.linkSegment(journalSegment, link)) {
+                discard(Objects.requireNonNull(outputs.remove(key)));
+            }
+        }
+        return outputs.containsKey(key);
+    }
 
-/// Like [#add], for a payload that stays at a position of a [linked][#link] journal segment.
-public synchronized void addLinked(long storageClass, long address, ByteBuffer payload, long journalSegment, int filePosition) throws IOException {
-requireOpen();
-Output output = Check.present(outputs.get(new Key(storageClass, journalSegment)), "the segment is not linked");
-output.writer.addLinked(address, payload, filePosition);
-bytes += payload.remaining(); count++;
-}
+    /// Like [#add], for a payload that stays at a position of a [linked][#link] journal segment.
+    public synchronized void addLinked(
+            long storageClass,
+            long address,
+            ByteBuffer payload,
+            long journalSegment,
+            int filePosition)
+            throws IOException {
+        requireOpen();
+        Output output =
+                Check.present(
+                        outputs.get(new Key(storageClass, journalSegment)),
+                        "the segment is not linked");
+        output.writer.addLinked(address, payload, filePosition);
+        bytes += payload.remaining();
+        count++;
+    }
 
-private SegmentWriter writerFor(long storageClass, ByteBuffer payload) throws IOException {
-requireOpen();
-Key key = new Key(storageClass, SealedSegment.COPIED);
-Output output = outputs.get(key);
-bytes += payload.remaining(); count++;
-return (output != null ? output : open(key, null)).writer;
-}
+    private SegmentWriter writerFor(long storageClass, ByteBuffer payload) throws IOException {
+        requireOpen();
+        Key key = new Key(storageClass, SealedSegment.COPIED);
+        Output output = outputs.get(key);
+        bytes += payload.remaining();
+        count++;
+        return (output != null ? output : open(key, null)).writer;
+    }
 
-private Output open(Key key, @Nullable String link) throws IOException {
-String name = store.newTemporaryFile();
-Disk.File file = store.directory().disk().open(name, true);
-Output output = new Output(key.storageClass, name, file, new SegmentWriter(file), key.journalSegment, link);
-outputs.put(key, output);
-return output;
-}
+    private Output open(Key key, @Nullable String link) throws IOException {
+        String name = store.newTemporaryFile();
+        Disk.File file = store.directory().disk().open(name, true);
+        Output output =
+                new Output(
+                        key.storageClass,
+                        name,
+                        file,
+                        new SegmentWriter(file),
+                        key.journalSegment,
+                        link);
+        outputs.put(key, output);
+        return output;
+    }
 
     public synchronized long bytes() {
         return bytes;
@@ -119,11 +145,21 @@ return output;
 
     @Override
     public synchronized void close() {
-        closed = true; outputs.values().forEach(this::discard); outputs.clear(); store.onBatchClosed(this); }
+        closed = true;
+        outputs.values().forEach(this::discard);
+        outputs.clear();
+        store.onBatchClosed(this);
+    }
 
-private void discard(Output output) {
-try { output.file.close(); store.directory().disk().delete(output.name);
-if (output.link != null) { store.directory().disk().delete(output.link); }
-} catch (IOException e) { LOG.warn("Cannot delete {}; the next start retries: {}", output.name, e.toString()); }
-}
+    private void discard(Output output) {
+        try {
+            output.file.close();
+            store.directory().disk().delete(output.name);
+            if (output.link != null) {
+                store.directory().disk().delete(output.link);
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot delete {}; the next start retries: {}", output.name, e.toString());
+        }
+    }
 }

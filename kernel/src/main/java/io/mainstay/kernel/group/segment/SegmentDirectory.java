@@ -23,7 +23,7 @@ public record SegmentDirectory(Disk disk, int group) {
     private static final String MANIFEST = "manifest";
     private static final String SEALED = ".sealed";
     private static final String INDEX = ".index";
-private static final String TEMPORARY = ".tmp";
+    private static final String TEMPORARY = ".tmp";
     private static final String MARKER = "/has-segments";
 
     /// Whether a path in the data directory belongs to any group's segments.
@@ -44,27 +44,47 @@ private static final String TEMPORARY = ".tmp";
         return path(segment.number() + SEALED);
     }
 
-    String indexFile(SealedSegment segment) { return path(segment.number() + INDEX); }
+    String indexFile(SealedSegment segment) {
+        return path(segment.number() + INDEX);
+    }
 
-String manifestFile() { return path(MANIFEST); }
+    String manifestFile() {
+        return path(MANIFEST);
+    }
 
-private List<String> files(SealedSegment segment) { return segment.isLinked() ? List.of(file(segment), indexFile(segment)) : List.of(file(segment)); }
+    private List<String> files(SealedSegment segment) {
+        return segment.isLinked()
+                ? List.of(file(segment), indexFile(segment))
+                : List.of(file(segment));
+    }
 
-/// Gives the temporary files of a segment their names.
-void install(SegmentBatch.Output output, SealedSegment segment) throws IOException {
-if (output.link() instanceof String link) { disk.rename(link, file(segment)); disk.rename(output.name(), indexFile(segment)); }
-else { disk.rename(output.name(), file(segment)); }
-}
+    /// Gives the temporary files of a segment their names.
+    void install(SegmentBatch.Output output, SealedSegment segment) throws IOException {
+        if (output.link() instanceof String link) {
+            disk.rename(link, file(segment));
+            disk.rename(output.name(), indexFile(segment));
+        } else {
+            disk.rename(output.name(), file(segment));
+        }
+    }
 
-void delete(SealedSegment segment) throws IOException { for (String file : files(segment)) { disk.delete(file); } }
+    void delete(SealedSegment segment) throws IOException {
+        for (String file : files(segment)) {
+            disk.delete(file);
+        }
+    }
 
-/// @param file the segment's open [#file]
-SegmentIndex loadIndex(SealedSegment segment, Disk.File file) throws IOException {
-if (!segment.isLinked()) { return SegmentIndex.load(file::read, segment.bytes(), segment.count()); }
-try (Disk.File index = disk.open(indexFile(segment), false)) { return SegmentIndex.loadLinked(index::read, segment); }
-}
+    /// @param file the segment's open [#file]
+    SegmentIndex loadIndex(SealedSegment segment, Disk.File file) throws IOException {
+        if (!segment.isLinked()) {
+            return SegmentIndex.load(file::read, segment.bytes(), segment.count());
+        }
+        try (Disk.File index = disk.open(indexFile(segment), false)) {
+            return SegmentIndex.loadLinked(index::read, segment);
+        }
+    }
 
-String temporaryFile(long number) {
+    String temporaryFile(long number) {
         return path(number + TEMPORARY);
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.segment;
 
 import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
@@ -33,36 +34,48 @@ public final class SegmentIndex {
     private final boolean intact;
 
     /// Null unless the segment is linked.
-private final @Nullable ByteBuffer filePositions;
+    private final @Nullable ByteBuffer filePositions;
 
-private SegmentIndex(ByteBuffer entries, int count, long dataBytes, @Nullable ByteBuffer filePositions) {
-this.filePositions = filePositions;
+    private SegmentIndex(
+            ByteBuffer entries, int count, long dataBytes, @Nullable ByteBuffer filePositions) {
+        this.filePositions = filePositions;
         this.entries = entries;
         this.count = count;
         this.dataBytes = dataBytes;
-        this.intact = entries.getInt(count * ENTRY_BYTES) == MAGIC && endsWithChecksum(entries) && (filePositions == null || endsWithChecksum(filePositions)); }
+        this.intact =
+                entries.getInt(count * ENTRY_BYTES) == MAGIC
+                        && endsWithChecksum(entries)
+                        && (filePositions == null || endsWithChecksum(filePositions));
+    }
 
-private static boolean endsWithChecksum(ByteBuffer bytes) {
-int checksumAt = bytes.limit() - Integer.BYTES;
-return bytes.getInt(checksumAt) == checksum(bytes.slice(0, checksumAt));
-}
+    private static boolean endsWithChecksum(ByteBuffer bytes) {
+        int checksumAt = bytes.limit() - Integer.BYTES;
+        return bytes.getInt(checksumAt) == checksum(bytes.slice(0, checksumAt));
+    }
 
     /// Reads the index of a segment with the given size and number of payloads.
     public static SegmentIndex load(SegmentInput input, long fileBytes, int count)
             throws IOException {
         int indexBytes = count * ENTRY_BYTES + FOOTER_BYTES;
         long dataBytes = fileBytes - indexBytes;
-        return new SegmentIndex(readFully(input, dataBytes, indexBytes), count, dataBytes, null); }
+        return new SegmentIndex(readFully(input, dataBytes, indexBytes), count, dataBytes, null);
+    }
 
-/// Reads the index file of a linked segment.
-public static SegmentIndex loadLinked(SegmentInput input, SealedSegment segment) throws IOException {
-int indexBytes = segment.count() * ENTRY_BYTES + FOOTER_BYTES;
-return new SegmentIndex(readFully(input, 0, indexBytes), segment.count(), segment.payloadBytes(),
-readFully(input, indexBytes, (segment.count() + 1) * Integer.BYTES));
-}
+    /// Reads the index file of a linked segment.
+    public static SegmentIndex loadLinked(SegmentInput input, SealedSegment segment)
+            throws IOException {
+        int indexBytes = segment.count() * ENTRY_BYTES + FOOTER_BYTES;
+        return new SegmentIndex(
+                readFully(input, 0, indexBytes),
+                segment.count(),
+                segment.payloadBytes(),
+                readFully(input, indexBytes, (segment.count() + 1) * Integer.BYTES));
+    }
 
-/// Returns the entries and the footer, as they were read.
-ByteBuffer encoded() { return entries.duplicate(); }
+    /// Returns the entries and the footer, as they were read.
+    ByteBuffer encoded() {
+        return entries.duplicate();
+    }
 
     private static ByteBuffer readFully(SegmentInput input, long position, int bytes)
             throws IOException {
@@ -105,14 +118,21 @@ ByteBuffer encoded() { return entries.duplicate(); }
     }
 
     /// Returns where a payload is stored, which differs from [#position] in a linked segment.
-public int filePosition(int entry) { return filePositions == null ? position(entry) : filePositions.getInt(entry * Integer.BYTES); }
+    public int filePosition(int entry) {
+        return filePositions == null
+                ? position(entry)
+                : filePositions.getInt(entry * Integer.BYTES);
+    }
 
-/// False only in a corrupt index.
-private boolean hasValidPositions(int entry) {
-return position(entry) >= 0 && position(entry + 1) > position(entry) && position(entry + 1) <= dataBytes && filePosition(entry) >= 0;
-}
+    /// False only in a corrupt index.
+    private boolean hasValidPositions(int entry) {
+        return position(entry) >= 0
+                && position(entry + 1) > position(entry)
+                && position(entry + 1) <= dataBytes
+                && filePosition(entry) >= 0;
+    }
 
-public int bytes(int entry) {
+    public int bytes(int entry) {
         return position(entry + 1) - position(entry);
     }
 
@@ -154,7 +174,9 @@ public int bytes(int entry) {
         if (!hasValidPositions(entry)) {
             throw new IOException("invalid position in index entry " + entry);
         }
-        int from = filePosition(entry); int to = from + bytes(entry); ByteBuffer payload = readFully(input, from, to - from);
+        int from = filePosition(entry);
+        int to = from + bytes(entry);
+        ByteBuffer payload = readFully(input, from, to - from);
         if (checksum(address(entry), payload)
                 != entries.getInt((entry + 1) * ENTRY_BYTES - Integer.BYTES)) {
             throw new IOException("checksum mismatch at bytes " + from + " to " + to);

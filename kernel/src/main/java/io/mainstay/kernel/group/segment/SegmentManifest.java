@@ -20,12 +20,13 @@ public final class SegmentManifest {
 
     private static final int MAGIC = 0x4d534d31;
     private static final int MAGIC_WITH_LINKS = 0x4d534d32;
-private static final int FIXED_BYTES = 16;
+    private static final int FIXED_BYTES = 16;
     private static final int SEGMENT_BYTES = 40;
 
     private final long sealedEnd;
     private final List<SealedSegment> segments;
-    private final long bytes; private final long copiedBytes;
+    private final long bytes;
+    private final long copiedBytes;
 
     /// The highest end among the segments up to each index, which bounds a search.
     private final long[] maxEnds;
@@ -35,7 +36,12 @@ private static final int FIXED_BYTES = 16;
         this.segments =
                 unsorted.stream().sorted(Comparator.comparingLong(SealedSegment::start)).toList();
         this.bytes = segments.stream().mapToLong(SealedSegment::bytes).sum();
-        this.copiedBytes = segments.stream().filter(each -> !each.isLinked()).mapToLong(SealedSegment::bytes).sum(); this.maxEnds = new long[segments.size()];
+        this.copiedBytes =
+                segments.stream()
+                        .filter(each -> !each.isLinked())
+                        .mapToLong(SealedSegment::bytes)
+                        .sum();
+        this.maxEnds = new long[segments.size()];
         long maxEnd = 0;
         for (int i = 0; i < maxEnds.length; i++) {
             maxEnd = Math.max(maxEnd, segments.get(i).end());
@@ -57,8 +63,10 @@ private static final int FIXED_BYTES = 16;
         return bytes;
     }
 
-/// Returns the size of the segments that are not linked.
-public long copiedBytes() { return copiedBytes; }
+    /// Returns the size of the segments that are not linked.
+    public long copiedBytes() {
+        return copiedBytes;
+    }
 
     /// Returns the segments whose range includes the address.
     public List<SealedSegment> covering(long address) {
@@ -87,13 +95,16 @@ public long copiedBytes() { return copiedBytes; }
 
     public ByteBuffer encode() {
         boolean hasLinks = segments.stream().anyMatch(SealedSegment::isLinked);
-int segmentBytes = SEGMENT_BYTES + (hasLinks ? Long.BYTES : 0);
-ByteBuffer out = ByteBuffer.allocate(2 * (FIXED_BYTES + segments.size() * segmentBytes));
-out.putInt(hasLinks ? MAGIC_WITH_LINKS : MAGIC).putLong(sealedEnd);
+        int segmentBytes = SEGMENT_BYTES + (hasLinks ? Long.BYTES : 0);
+        ByteBuffer out = ByteBuffer.allocate(2 * (FIXED_BYTES + segments.size() * segmentBytes));
+        out.putInt(hasLinks ? MAGIC_WITH_LINKS : MAGIC).putLong(sealedEnd);
         for (SealedSegment each : segments) {
             out.putLong(each.number()).putLong(each.storageClass());
             out.putLong(each.start()).putLong(each.end());
-            out.putInt(each.count()).putInt(Math.toIntExact(each.bytes())); if (hasLinks) { out.putLong(each.journalSegment()); }
+            out.putInt(each.count()).putInt(Math.toIntExact(each.bytes()));
+            if (hasLinks) {
+                out.putLong(each.journalSegment());
+            }
         }
         out.putInt(SegmentIndex.checksum(out.slice(0, out.position())));
         return out.put(out.slice(0, out.position())).flip();
@@ -108,7 +119,8 @@ out.putInt(hasLinks ? MAGIC_WITH_LINKS : MAGIC).putLong(sealedEnd);
 
     private static @Nullable SegmentManifest decodeHalf(ByteBuffer in) {
         int checksumAt = in.limit() - Integer.BYTES;
-        int magic = in.limit() < FIXED_BYTES ? 0 : in.getInt(); if ((magic != MAGIC && magic != MAGIC_WITH_LINKS)
+        int magic = in.limit() < FIXED_BYTES ? 0 : in.getInt();
+        if ((magic != MAGIC && magic != MAGIC_WITH_LINKS)
                 || in.getInt(checksumAt) != SegmentIndex.checksum(in.slice(0, checksumAt))) {
             return null;
         }
@@ -122,7 +134,8 @@ out.putInt(hasLinks ? MAGIC_WITH_LINKS : MAGIC).putLong(sealedEnd);
                             in.getLong(),
                             in.getLong(),
                             in.getInt(),
-                            in.getInt(), magic == MAGIC_WITH_LINKS ? in.getLong() : SealedSegment.COPIED));
+                            in.getInt(),
+                            magic == MAGIC_WITH_LINKS ? in.getLong() : SealedSegment.COPIED));
         }
         return new SegmentManifest(sealedEnd, segments);
     }

@@ -67,7 +67,8 @@ public final class SegmentStore {
             directory.recordManifest();
         }
         directory.deleteUnlisted(manifest);
-        lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0); segments().forEach(segment -> node.links().add(this, segment));
+        lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0);
+        segments().forEach(segment -> node.links().add(this, segment));
     }
 
     /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
@@ -195,8 +196,9 @@ public final class SegmentStore {
         @Override
         public boolean copyTo(ByteBuffer target) {
             try (OpenSegment open = store.node.cache.acquire(store, segment)) {
-                // A later replica of the group reuses the file names, and the journal may reuse a file that is no longer linked.
-return open.file().read(target, position) == bytes && store.has(segment);
+                // A later replica of the group reuses the file names, and the journal may reuse a
+                // file that is no longer linked.
+                return open.file().read(target, position) == bytes && store.has(segment);
             } catch (IOException reportedByCheckedRead) {
                 return false;
             }
@@ -322,7 +324,13 @@ return open.file().read(target, position) == bytes && store.has(segment);
         next.removeIf(removed::contains);
         int kept = next.size();
         outputs.forEach(
-                output -> next.add(output.writer().describe(++lastNumber, output.storageClass(), output.journalSegment())));
+                output ->
+                        next.add(
+                                output.writer()
+                                        .describe(
+                                                ++lastNumber,
+                                                output.storageClass(),
+                                                output.journalSegment())));
         SegmentManifest changed = new SegmentManifest(sealedEnd, next);
         prepareManifest(changed, outputs.isEmpty() ? removed : Set.of());
         for (int i = 0; i < outputs.size(); i++) {
@@ -330,8 +338,9 @@ return open.file().read(target, position) == bytes && store.has(segment);
         }
         directory.sync();
         directory.installManifest();
-        manifest = changed; removed.forEach(segment -> node.links().remove(this, segment));
-next.subList(kept, next.size()).forEach(segment -> node.links().add(this, segment));
+        manifest = changed;
+        removed.forEach(segment -> node.links().remove(this, segment));
+        next.subList(kept, next.size()).forEach(segment -> node.links().add(this, segment));
         for (int i = 0; i < outputs.size(); i++) {
             int count = outputs.get(i).writer().corruptCount();
             if (count > 0) {
@@ -351,8 +360,10 @@ next.subList(kept, next.size()).forEach(segment -> node.links().add(this, segmen
             requireOpen();
             if (sealedEnd() > address) {
                 batches.forEach(SegmentBatch::close);
-                directory.truncate(address); forgetSegments(); manifest = Check.present(directory.readManifest(), "the manifest is missing");
-segments().forEach(segment -> node.links().add(this, segment));
+                directory.truncate(address);
+                forgetSegments();
+                manifest = Check.present(directory.readManifest(), "the manifest is missing");
+                segments().forEach(segment -> node.links().add(this, segment));
             }
         }
     }
@@ -396,7 +407,13 @@ segments().forEach(segment -> node.links().add(this, segment));
     void close() {
         closed = true;
         batches.forEach(SegmentBatch::close);
-        forgetSegments(); }
+        forgetSegments();
+    }
 
-private void forgetSegments() { for (SealedSegment segment : segments()) { node.cache.evict(this, segment); node.links().remove(this, segment); } }
+    private void forgetSegments() {
+        for (SealedSegment segment : segments()) {
+            node.cache.evict(this, segment);
+            node.links().remove(this, segment);
+        }
+    }
 }

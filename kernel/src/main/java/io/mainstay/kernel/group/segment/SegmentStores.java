@@ -20,11 +20,13 @@ public final class SegmentStores {
     final OpenSegmentCache cache = new OpenSegmentCache();
     final AtomicLong temporaryFiles = new AtomicLong();
 
-    private final LinkedFileUsage links = new LinkedFileUsage(); private final Disk disk;
+    private final LinkedFileUsage links = new LinkedFileUsage();
+    private final Disk disk;
     private final FormatMarker marker;
     private final Map<Integer, SegmentStore> byGroup = new ConcurrentSkipListMap<>();
     private volatile BooleanSupplier enabled = () -> false;
-    private volatile BooleanSupplier linksEnabled = () -> false; private volatile boolean deferred;
+    private volatile BooleanSupplier linksEnabled = () -> false;
+    private volatile boolean deferred;
     private volatile boolean pinned;
 
     public SegmentStores(Disk disk, FormatMarker marker) {
@@ -38,13 +40,19 @@ public final class SegmentStores {
     }
 
     /// Allows linked segments once the condition holds.
-public void enableLinksWhen(BooleanSupplier condition) { linksEnabled = condition; }
+    public void enableLinksWhen(BooleanSupplier condition) {
+        linksEnabled = condition;
+    }
 
-public boolean areLinksAllowed() { return linksEnabled.getAsBoolean(); }
+    public boolean areLinksAllowed() {
+        return linksEnabled.getAsBoolean();
+    }
 
-public LinkedFileUsage links() { return links; }
+    public LinkedFileUsage links() {
+        return links;
+    }
 
-/// Whether the condition of [#enableWhen] holds.
+    /// Whether the condition of [#enableWhen] holds.
     public boolean isAllowed() {
         return enabled.getAsBoolean();
     }
