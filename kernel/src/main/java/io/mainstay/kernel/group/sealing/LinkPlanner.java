@@ -24,6 +24,9 @@ final class LinkPlanner {
     /// Parts below a full segment divided by this are copied, which bounds the number of files.
     private static final int MAX_PARTS = 32;
 
+    /// Linked segments are smaller than copied ones, and each takes heap and a row of a manifest.
+    private static final int MAX_LINKS = 1 << 16;
+
     /// The payloads that would form one linked segment.
     private record Part(long journalSegment, long storageClass) {}
 
@@ -63,7 +66,10 @@ final class LinkPlanner {
                             ? last.linkableBytes
                             : 0;
             plan.select(
-                    payloads, expectedBytes >= minLiveShare.getAsDouble() * journal.segmentBytes());
+                    payloads,
+                    stores.links().linkCount() < MAX_LINKS
+                            && expectedBytes
+                                    >= minLiveShare.getAsDouble() * journal.segmentBytes());
         }
         return plan;
     }

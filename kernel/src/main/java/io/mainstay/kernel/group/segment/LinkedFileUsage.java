@@ -27,6 +27,7 @@ public final class LinkedFileUsage {
     }
 
     private final TreeMap<Long, Usage> byJournalSegment = new TreeMap<>();
+    private int linkCount;
     private long listedBytes;
     private long liveBytes;
 
@@ -37,6 +38,7 @@ public final class LinkedFileUsage {
                     byJournalSegment.computeIfAbsent(segment.journalSegment(), _ -> new Usage());
             file.liveBytesByLink.put(new Link(store, segment), segment.payloadBytes());
             count(file, segment.payloadBytes(), segment.payloadBytes());
+            linkCount++;
         }
     }
 
@@ -45,6 +47,7 @@ public final class LinkedFileUsage {
         if (file != null
                 && file.liveBytesByLink.remove(new Link(store, segment)) instanceof Long live) {
             count(file, -segment.payloadBytes(), -live);
+            linkCount--;
             if (file.liveBytesByLink.isEmpty()) {
                 byJournalSegment.remove(segment.journalSegment());
             }
@@ -66,6 +69,10 @@ public final class LinkedFileUsage {
         file.liveBytes += live;
         listedBytes += listed;
         liveBytes += live;
+    }
+
+    public synchronized int linkCount() {
+        return linkCount;
     }
 
     public synchronized boolean isLinked(long journalSegment) {

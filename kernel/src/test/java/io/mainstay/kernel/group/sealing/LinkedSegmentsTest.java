@@ -54,6 +54,7 @@ class LinkedSegmentsTest {
         node.advance(Duration.ofSeconds(20));
         assertThat(stats().rewrittenBytes()).isZero();
         assertThat(stats().bytes()).isZero();
+        assertThat(node.groups.segments().stores().links().linkCount()).isZero();
         assertThat(disk.list("segments/1")).containsExactly("manifest");
     }
 
