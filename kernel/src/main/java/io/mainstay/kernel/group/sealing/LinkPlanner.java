@@ -11,13 +11,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
 
 /// Decides which payloads are sealed by a hard link to their journal segment instead of a copy.
 ///
-/// A link keeps the whole file, so it pays only if most of the file stays live. That is known only
+/// A link keeps the whole file, so only a storage class that fills most of it is linked: other
+/// classes could not be freed on their own. The share is known only
 /// after every raft group has sealed its part, so the last released file predicts it. Compaction
 /// corrects a wrong prediction. Used by one job at a time.
 final class LinkPlanner {
@@ -31,13 +33,13 @@ final class LinkPlanner {
     private record Part(long journalSegment, long storageClass) {}
 
     private static final class FileState {
-        final boolean links;
+        final Optional<Long> linkedClass;
 
-        /// The size of the sealed parts that were large enough for a link.
-        long linkableBytes;
+        /// The size of the sealed parts that were large enough for a link, by storage class.
+        final Map<Long, Long> linkableBytes = new TreeMap<>();
 
-        FileState(boolean links) {
-            this.links = links;
+        FileState(Optional<Long> linkedClass) {
+            this.linkedClass = linkedClass;
         }
     }
 
@@ -60,16 +62,19 @@ final class LinkPlanner {
         long lastReleased = journal.oldestSegment() - 1;
         byJournalSegment.headMap(lastReleased).clear();
         // On a full disk, the journal needs its files back.
-        if (stores.areLinksAllowed() && !steps.journal.isFull()) {
-            long expectedBytes =
+        if (!payloads.isEmpty() && stores.areLinksAllowed() && !steps.journal.isFull()) {
+            double minBytes = minLiveShare.getAsDouble() * journal.segmentBytes();
+            Map<Long, Long> expected =
                     byJournalSegment.get(lastReleased) instanceof FileState last
                             ? last.linkableBytes
-                            : 0;
-            plan.select(
-                    payloads,
-                    stores.links().linkCount() < MAX_LINKS
-                            && expectedBytes
-                                    >= minLiveShare.getAsDouble() * journal.segmentBytes());
+                            : Map.of();
+            Map.Entry<Long, Long> largest =
+                    expected.entrySet().stream()
+                            .max(Map.Entry.comparingByValue())
+                            .orElse(Map.entry(payloads.getFirst().storageClass(), 0L));
+            boolean links =
+                    largest.getValue() >= minBytes && stores.links().linkCount() < MAX_LINKS;
+            plan.select(payloads, links ? Optional.of(largest.getKey()) : Optional.empty());
         }
         return plan;
     }
@@ -86,7 +91,7 @@ final class LinkPlanner {
             this.fileBytes = fileBytes;
         }
 
-        private void select(List<LivePayload> payloads, boolean linksNewFiles) {
+        private void select(List<LivePayload> payloads, Optional<Long> expectedClass) {
             payloads.forEach(
                     each -> linkableBytes.merge(partOf(each), (long) each.bytes(), Long::sum));
             linkableBytes.keySet().removeIf(part -> part.journalSegment < 0);
@@ -100,9 +105,10 @@ final class LinkPlanner {
                                 part.journalSegment,
                                 sequence ->
                                         new FileState(
-                                                linksNewFiles
-                                                        || stores.links().isLinked(sequence)));
-                if (file.links) {
+                                                stores.links()
+                                                        .linkedClass(sequence)
+                                                        .or(() -> expectedClass)));
+                if (file.linkedClass.equals(Optional.of(part.storageClass))) {
                     linked.add(part);
                 }
             }
@@ -142,8 +148,8 @@ final class LinkPlanner {
             linkableBytes.forEach(
                     (part, bytes) ->
                             Objects.requireNonNull(byJournalSegment.get(part.journalSegment))
-                                            .linkableBytes +=
-                                    bytes);
+                                    .linkableBytes
+                                    .merge(part.storageClass, bytes, Long::sum));
         }
     }
 }

@@ -24,6 +24,10 @@ final class SegmentCompactor {
     /// [SegmentPolicy#tailBytes]. Payloads that expire in order never get that far.
     private static final double MAX_GARBAGE_SHARE = 1.0 / 7;
 
+    /// The garbage from which a linked file is compacted while the disk is low. A small topic may be
+    /// spread over all files, although its raft group has nothing else.
+    private static final double LOW_DISK_GARBAGE_SHARE = 1.0 / 32;
+
     private final JobSteps steps;
     private final SegmentStores stores;
     private final Supplier<Stream<SegmentCleaner>> cleaners;
@@ -92,7 +96,8 @@ final class SegmentCompactor {
     private List<LinkedFileUsage.Link> sparsestLinks(
             double share, Predicate<LinkedFileUsage.Link> filter) {
         LinkedFileUsage.SparseFile file = stores.links().sparsest(steps.journal.stats(), filter);
-        return file != null && file.garbageShare() > Math.max(share, MAX_GARBAGE_SHARE)
+        double minShare = steps.journal.isFull() ? LOW_DISK_GARBAGE_SHARE : MAX_GARBAGE_SHARE;
+        return file != null && file.garbageShare() > Math.max(share, minShare)
                 ? file.links()
                 : List.of();
     }

@@ -4,12 +4,15 @@ import io.mainstay.kernel.journal.JournalStats;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// Tracks how much of each linked journal segment is in use. A file counts once the journal has released it.
 ///
@@ -27,15 +30,29 @@ public final class LinkedFileUsage {
     }
 
     private final TreeMap<Long, Usage> byJournalSegment = new TreeMap<>();
+
+    /// The negative keys in `byJournalSegment` of files that had only one link when they were added.
+    private final Map<Link, Long> unsharedKeys = new HashMap<>();
+
+    private long lastUnsharedKey;
     private int linkCount;
     private long listedBytes;
     private long liveBytes;
 
+    /// Adds a linked segment whose file has no other name, as in a directory that was copied file by file.
+    synchronized void addUnshared(SegmentStore store, SealedSegment segment) {
+        unsharedKeys.put(new Link(store, segment), --lastUnsharedKey);
+        add(store, segment);
+    }
+
+    private long keyOf(SegmentStore store, SealedSegment segment) {
+        return unsharedKeys.getOrDefault(new Link(store, segment), segment.journalSegment());
+    }
+
     /// Ignores a segment that is not linked.
     synchronized void add(SegmentStore store, SealedSegment segment) {
         if (segment.isLinked()) {
-            Usage file =
-                    byJournalSegment.computeIfAbsent(segment.journalSegment(), _ -> new Usage());
+            Usage file = byJournalSegment.computeIfAbsent(keyOf(store, segment), _ -> new Usage());
             file.liveBytesByLink.put(new Link(store, segment), segment.payloadBytes());
             count(file, segment.payloadBytes(), segment.payloadBytes());
             linkCount++;
@@ -43,20 +60,21 @@ public final class LinkedFileUsage {
     }
 
     synchronized void remove(SegmentStore store, SealedSegment segment) {
-        Usage file = byJournalSegment.get(segment.journalSegment());
+        Usage file = byJournalSegment.get(keyOf(store, segment));
         if (file != null
                 && file.liveBytesByLink.remove(new Link(store, segment)) instanceof Long live) {
             count(file, -segment.payloadBytes(), -live);
             linkCount--;
             if (file.liveBytesByLink.isEmpty()) {
-                byJournalSegment.remove(segment.journalSegment());
+                byJournalSegment.remove(keyOf(store, segment));
             }
+            unsharedKeys.remove(new Link(store, segment));
         }
     }
 
     /// Records the size of the live payloads of a segment.
     public synchronized void onMeasured(SegmentStore store, SealedSegment segment, long bytes) {
-        Usage file = byJournalSegment.get(segment.journalSegment());
+        Usage file = byJournalSegment.get(keyOf(store, segment));
         if (file != null
                 && file.liveBytesByLink.replace(new Link(store, segment), bytes)
                         instanceof Long before) {
@@ -75,8 +93,12 @@ public final class LinkedFileUsage {
         return linkCount;
     }
 
-    public synchronized boolean isLinked(long journalSegment) {
-        return byJournalSegment.containsKey(journalSegment);
+    /// Returns the storage class of the segments that link a file, if there are any.
+    public synchronized Optional<Long> linkedClass(long journalSegment) {
+        return Stream.ofNullable(byJournalSegment.get(journalSegment))
+                .flatMap(file -> file.liveBytesByLink.keySet().stream())
+                .map(link -> link.segment().storageClass())
+                .findFirst();
     }
 
     /// Returns the bytes of the files that belong to no sealed segment.

@@ -74,6 +74,12 @@ public record SegmentDirectory(Disk disk, int group) {
         }
     }
 
+    boolean isOnlyLink(SealedSegment segment) throws IOException {
+        return segment.isLinked()
+                && disk.exists(file(segment))
+                && !disk.hasOtherLinks(file(segment));
+    }
+
     /// @param file the segment's open [#file]
     SegmentIndex loadIndex(SealedSegment segment, Disk.File file) throws IOException {
         if (!segment.isLinked()) {
@@ -81,6 +87,9 @@ public record SegmentDirectory(Disk disk, int group) {
         }
         try (Disk.File index = disk.open(indexFile(segment), false)) {
             return SegmentIndex.loadLinked(index::read, segment);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read its index " + segment.number() + INDEX + ": " + e.getMessage(), e);
         }
     }
 

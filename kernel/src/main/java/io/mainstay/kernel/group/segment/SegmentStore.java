@@ -68,7 +68,7 @@ public final class SegmentStore {
         }
         directory.deleteUnlisted(manifest);
         lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0);
-        segments().forEach(segment -> node.links().add(this, segment));
+        trackLinks();
     }
 
     /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
@@ -363,7 +363,7 @@ public final class SegmentStore {
                 directory.truncate(address);
                 forgetSegments();
                 manifest = Check.present(directory.readManifest(), "the manifest is missing");
-                segments().forEach(segment -> node.links().add(this, segment));
+                trackLinks();
             }
         }
     }
@@ -408,6 +408,16 @@ public final class SegmentStore {
         closed = true;
         batches.forEach(SegmentBatch::close);
         forgetSegments();
+    }
+
+    private void trackLinks() throws IOException {
+        for (SealedSegment segment : segments()) {
+            if (directory.isOnlyLink(segment)) {
+                node.links().addUnshared(this, segment);
+            } else {
+                node.links().add(this, segment);
+            }
+        }
     }
 
     private void forgetSegments() {

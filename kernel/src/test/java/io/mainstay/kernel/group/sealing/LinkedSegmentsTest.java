@@ -14,6 +14,8 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,6 +88,59 @@ class LinkedSegmentsTest {
         node.settle();
         node.kill();
         node.advance(Duration.ofSeconds(40));
+        assertThat(stats().rewrittenBytes()).isPositive();
+        assertIntactAndBounded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eachStorageClassIsFreedWithoutAnyFreeSpace(int storageClass) {
+        int[] bytes = {8_000, 800};
+        for (int i = 0; i < 500; i++) {
+            put(1, keyOf(i), bytes[0]);
+            put(1, keyOf(i) + 1, bytes[1]);
+            step(Duration.ofMillis(50));
+        }
+        node.advance(Duration.ofSeconds(2));
+        assertThat(copiedBytes()).isLessThan(stats().bytes() / 2);
+        for (int i = 0; i < 500; i++) {
+            node.proposeToPayloadMachine(1, PayloadMachine.remove(keyOf(i) + storageClass));
+        }
+        node.settle();
+        long before = stats().bytes();
+        disk.setUsedByOthers(disk.usableBytes());
+        node.advance(Duration.ofSeconds(20));
+        assertThat(before - stats().bytes()).isGreaterThan(400L * bytes[storageClass]);
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void smallShareOfOneGroupIsFreedOnALowDisk() {
+        for (int i = 0; i < 800; i++) {
+            put(1, keyOf(i), 8_000);
+            put(2, keyOf(i), 800);
+            step(Duration.ofMillis(50));
+        }
+        IntStream.range(0, 800).forEach(i -> remove(2, i));
+        node.advance(Duration.ofSeconds(20));
+        disk.setUsedByOthers(disk.usableBytes() - (1 << 19));
+        node.journal.checkFreeSpace();
+        assertThat(node.journal.isFull()).isTrue();
+        node.advance(Duration.ofSeconds(30));
+        assertThat(node.journal.isFull()).isFalse();
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void directoryCopiedWithoutItsLinksShrinksAgain() throws IOException {
+        fill(0, 400, 0);
+        for (String name : disk.list("segments/1")) {
+            byte[] bytes = disk.content("segments/1/" + name);
+            disk.delete("segments/1/" + name);
+            disk.replace("segments/1/" + name, bytes);
+        }
+        node.kill();
+        node.advance(Duration.ofSeconds(30));
         assertThat(stats().rewrittenBytes()).isPositive();
         assertIntactAndBounded();
     }
