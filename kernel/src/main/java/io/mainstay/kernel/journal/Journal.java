@@ -74,6 +74,10 @@ public interface Journal extends AutoCloseable {
     /// @return false if the segment was recycled, or the disk has no hard links
     boolean linkSegment(long sequence, String name) throws IOException;
 
+    /// Deletes a spare file, unless it is the last one, for work that will free more space. Returns
+    /// whether it did. Callable on any thread.
+    boolean deleteSpare() throws IOException;
+
     /// Returns the position of the first payload byte of a record.
     static long payloadPosition(long recordEnd, int payloadBytes) {
         return recordEnd - RecordFormat.recordBytes(payloadBytes) + RecordFormat.HEADER_BYTES;

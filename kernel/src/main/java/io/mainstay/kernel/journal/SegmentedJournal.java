@@ -478,6 +478,11 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public boolean deleteSpare() throws IOException {
+        return spares.deleteOne();
+    }
+
+    @Override
     public synchronized void release(int released, long position) {
         if (failed) {
             return;

@@ -166,6 +166,19 @@ final class SpareSegmentPool {
         return ready.size();
     }
 
+    /// See [Journal#deleteSpare]. Any thread.
+    boolean deleteOne() throws IOException {
+        Spare spare;
+        synchronized (this) {
+            if (ready.size() <= 1) {
+                return false;
+            }
+            spare = ready.removeLast();
+        }
+        spare.discard(disk);
+        return true;
+    }
+
     /// Whether there is a spare file, or enough space to create one.
     boolean canStartSegment() throws IOException {
         return count() > 0 || disk.usableBytes() >= segmentBytes;

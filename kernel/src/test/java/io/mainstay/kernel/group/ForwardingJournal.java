@@ -63,6 +63,11 @@ class ForwardingJournal implements Journal {
     }
 
     @Override
+    public boolean deleteSpare() throws IOException {
+        return journal.deleteSpare();
+    }
+
+    @Override
     public @Nullable UncheckedRange payloadRange(
             long recordEnd, int payloadBytes, int from, int bytes) {
         return journal.payloadRange(recordEnd, payloadBytes, from, bytes);

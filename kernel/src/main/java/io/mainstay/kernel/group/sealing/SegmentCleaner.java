@@ -335,6 +335,7 @@ final class SegmentCleaner {
             List<SealedSegment> segments, List<LivePayload> live, boolean repairsInPart) {
         SegmentCopy copy =
                 new SegmentCopy(steps, source, live, batch -> store.replace(segments, batch))
+                        .compacts(segments.stream().noneMatch(store::isCorrupt))
                         .repairsInPart(repairsInPart);
         return copy.start()
                 .whenComplete(

@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.payload.PayloadRecord;
 import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.group.segment.SegmentBatch;
 import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.JournalStats;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import java.util.function.Function;
 /// Copies payloads into new segments and commits them. A payload that is corrupt locally comes from
 /// another replica; if none has it, the copy fails and changes nothing, unless it [#keepsCorrupt]. Single use.
 final class SegmentCopy {
+    private static final int MARGIN_DIVISOR = 32;
+
     interface Commit {
         void run(SegmentBatch batch) throws IOException;
     }
@@ -28,6 +31,7 @@ final class SegmentCopy {
     private LinkPlanner.@Nullable Plan links;
     private int next;
     private boolean keepsCorrupt;
+    private boolean isCompaction;
     private boolean isRepair;
     private int repaired;
     private @Nullable IOException unrepaired;
@@ -62,6 +66,12 @@ final class SegmentCopy {
         return this;
     }
 
+    /// Lets the copy take the space of the journal's spare files but one, because it frees more.
+    SegmentCopy compacts(boolean compacts) {
+        isCompaction = compacts;
+        return this;
+    }
+
     /// Whether the copy has failed because no reachable replica has any of the corrupt payloads.
     boolean isBeyondRepair() {
         return unrepaired != null && repaired == 0 && next == payloads.size();
@@ -82,9 +92,18 @@ final class SegmentCopy {
     private void requireSpace() throws IOException {
         steps.journal.checkFreeSpace();
         if (!payloads.isEmpty() && steps.journal.isFull()) {
-            long needed = LivePayload.storedBytes(payloads) + steps.journal.stats().segmentBytes();
-            if (steps.platform.disk().usableBytes() < needed) {
-                throw new IOException("the disk has less than " + needed + " bytes free");
+            JournalStats journal = steps.journal.stats();
+            // With a spare file for the journal, the margin is only for the manifest and metadata.
+            long needed =
+                    LivePayload.storedBytes(payloads)
+                            + journal.segmentBytes()
+                                    / (isCompaction && journal.spareSegments() > 0
+                                            ? MARGIN_DIVISOR
+                                            : 1);
+            while (steps.platform.disk().usableBytes() < needed) {
+                if (!isCompaction || !steps.journal.deleteSpare()) {
+                    throw new IOException("the disk has less than " + needed + " bytes free");
+                }
             }
         }
     }

@@ -146,6 +146,24 @@ class LinkedSegmentsTest {
     }
 
     @Test
+    void sharedFilesAreCompactedWithoutAnyFreeSpace() {
+        fill(0, 600, 0);
+        IntStream.range(0, 600).forEach(i -> remove(1, i));
+        node.settle();
+        disk.setUsedByOthers(disk.usableBytes());
+        node.advance(Duration.ofSeconds(6));
+        // Also the space of the segments that were copied.
+        disk.setUsedByOthers(0);
+        disk.setUsedByOthers(disk.usableBytes());
+        node.journal.checkFreeSpace();
+        long garbage = stats().garbageBytes();
+        node.advance(Duration.ofSeconds(30));
+        assertThat(stats().garbageBytes()).isLessThan(garbage / 2);
+        assertThat(stats().cleaningErrors()).isEmpty();
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
     void sparseSegmentsAreCompacted() {
         fill(0, 600, 0);
         for (int i = 0; i < 600; i++) {
