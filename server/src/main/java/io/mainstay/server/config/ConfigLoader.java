@@ -53,6 +53,7 @@ public final class ConfigLoader {
             Pattern.compile(
                     "MAINSTAY_(SERVICE_.*|PORT(_.*)?|.*_(SERVICE_(HOST|PORT)|PORT_[0-9]+_(TCP|UDP|SCTP))(_.*)?)");
 
+    private static final Set<String> YAML_NULLS = Set.of("", "~", "null", "Null", "NULL");
     private static final Pattern HOUR = Pattern.compile("[01]?[0-9]|2[0-3]");
 
     private final List<ConfigProblem> problems = new ArrayList<>();
@@ -104,7 +105,7 @@ public final class ConfigLoader {
                     new Value(setting, setting.defaultValue(), ConfigOrigin.DEFAULT));
         }
         if (file != null) {
-            YamlConfigReader.read(file, loader::set, loader.problems);
+            YamlConfigReader.read(file, loader::setFromFile, loader.problems);
         }
         loader.applyEnvironment(environment);
         flags.forEach(
@@ -196,6 +197,17 @@ public final class ConfigLoader {
     private static boolean isServiceLink(String name, String value) {
         return SERVICE_LINK.matcher(name).matches()
                 || (name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*:[0-9]+"));
+    }
+
+    /// Skips an empty section, such as one whose keys are all commented out.
+    private void setFromFile(String key, String text, ConfigOrigin origin) {
+        boolean isEmptySection =
+                YAML_NULLS.contains(text)
+                        && settings.find(key) == null
+                        && values.keySet().stream().anyMatch(known -> known.startsWith(key + "."));
+        if (!isEmptySection) {
+            set(key, text, origin);
+        }
     }
 
     private void set(String key, String text, ConfigOrigin origin) {

@@ -128,7 +128,7 @@ final class YamlConfigReader {
     private void readDocument(Node root) {
         if (root instanceof MappingNode mapping) {
             readMapping(mapping, "");
-        } else {
+        } else if (!(root instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
             report("", line(root), "expected a mapping of keys to values");
         }
     }

@@ -287,4 +287,27 @@ class ConfigLoaderTest {
                                         Map.of(),
                                         Map.of()));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "redis:\n",
+                "redis:\r\n  # port: 1\r\n",
+                "redis: ~",
+                "redis: {}",
+                "---\n# empty\n"
+            })
+    void emptySectionSetsNothing(String yaml) throws Exception {
+        assertThat(
+                        ConfigLoader.load(file(yaml), Map.of(), Map.of())
+                                .values()
+                                .isExplicitlySet("redis.port"))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redsi:\n", "redis: false\n", "redis:\n  prot:\n"})
+    void misspelledSectionOrOneWithAValueIsRejected(String yaml) throws Exception {
+        assertThat(rejected(file(yaml), Map.of())).hasMessageContaining("there is no setting");
+    }
 }
