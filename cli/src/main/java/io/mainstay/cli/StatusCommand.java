@@ -99,11 +99,18 @@ public final class StatusCommand extends AdminCommand {
     private void printSummary(@Nullable Object overview, HealthSummary health) {
         PrintWriter out = out();
         out.println(
-                "%s is %s, up %s."
+                "%s is %s, up %s.%s"
                         .formatted(
                                 TextTable.text(CliJson.member(overview, "node")),
                                 health.displayState(),
-                                QuantityFormatter.millis(number(overview, "uptimeMs"))));
+                                QuantityFormatter.millis(number(overview, "uptimeMs")),
+                                health.problems().isEmpty()
+                                        ? ""
+                                        : " It reports %s:"
+                                                .formatted(
+                                                        QuantityFormatter.groupedPlural(
+                                                                health.problems().size(),
+                                                                "problem"))));
         for (HealthSummary.Problem problem : health.problems()) {
             out.println();
             out.println("  " + problem.problem() + ".");
@@ -114,35 +121,13 @@ public final class StatusCommand extends AdminCommand {
             out.println("  " + TextTable.printableMessage(note) + ".");
         }
         out.println();
-        out.println(
-                "%s with %s; %s."
-                        .formatted(
-                                QuantityFormatter.groupedPlural(
-                                        number(overview, "registry.services"), "service"),
-                                QuantityFormatter.groupedPlural(
-                                        number(overview, "registry.instances"), "instance"),
-                                messagingSummary(overview)));
+        FeatureSummary.of(overview).print(out);
         String open = openPorts(overview);
         if (!open.isEmpty()) {
+            out.println();
             out.println(open);
         }
         out.flush();
-    }
-
-    /// A node that has users reports messaging stats only to authenticated callers.
-    static String messagingSummary(@Nullable Object overview) {
-        return CliJson.member(overview, "messaging") == null
-                ? "queue stats require authentication, pass --user or --token"
-                : "%s with %s, %s"
-                        .formatted(
-                                QuantityFormatter.groupedPlural(
-                                        number(overview, "messaging.queues"), "queue"),
-                                QuantityFormatter.groupedPlural(
-                                        number(overview, "messaging.ready")
-                                                + number(overview, "messaging.unacked"),
-                                        "message"),
-                                QuantityFormatter.groupedPlural(
-                                        number(overview, "messaging.connections"), "connection"));
     }
 
     /// Describes the listeners that require no authentication; empty if there are none.
@@ -164,7 +149,7 @@ public final class StatusCommand extends AdminCommand {
                         + ". 'mainstay access close' requires authentication on one listener, 'mainstay user create' on all.";
     }
 
-    private static long number(@Nullable Object overview, String path) {
+    static long number(@Nullable Object overview, String path) {
         return CliJson.at(overview, path) instanceof Number number ? number.longValue() : 0;
     }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 
 /// Checks how `mainstay status` interprets a node's responses.
 class StatusCommandTest {
@@ -73,12 +74,29 @@ class StatusCommandTest {
 
     @Test
     void hiddenQueueStatsAreNotReportedAsZero() {
-        assertThat(StatusCommand.messagingSummary(CliJson.parse("{\"registry\":{}}")))
-                .isEqualTo("queue stats require authentication, pass --user or --token");
+        assertThat(features("{}"))
+                .containsExactly(
+                        "queues queue stats require authentication, pass --user or --token");
+    }
+
+    @Test
+    void eachReportedFeatureHasOneLine() {
         assertThat(
-                        StatusCommand.messagingSummary(
-                                CliJson.parse("{\"messaging\":{\"queues\":1,\"ready\":2}}")))
-                .isEqualTo("1 queue with 2 messages, 0 connections");
+                        features(
+                                """
+                                {"messaging":{"queues":1,"ready":2},"configuration":{"documents":3},
+                                 "keyspace":{"keys":1200,"bytes":0}}
+                                """))
+                .containsExactly(
+                        "configuration 3 documents",
+                        "queues 1 queue with 2 messages, 0 connections",
+                        "redis 1,200 keys, 0 B");
+    }
+
+    private static List<String> features(String overview) {
+        StringWriter out = new StringWriter();
+        FeatureSummary.of(CliJson.parse(overview)).print(new PrintWriter(out), false);
+        return out.toString().lines().skip(1).map(line -> line.replaceAll(" +", " ")).toList();
     }
 
     @ParameterizedTest
