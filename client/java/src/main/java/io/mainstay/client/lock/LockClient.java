@@ -211,6 +211,7 @@ public final class LockClient implements AutoCloseable {
             return take(lockSession, name, holder, permits, of, waitMs, data);
         } catch (InterruptedException e) {
             // The request may be queued, or may already have been granted.
+            lockSession.markInDoubt(holder);
             lockSession.release(name, holder);
             throw e;
         }
@@ -246,7 +247,10 @@ public final class LockClient implements AutoCloseable {
                 throw new LockException("Session expired while waiting for lock " + name);
             }
             boolean busy = response.isConflict("busy");
-            if (!busy && !response.isRetryable()) {
+            if (response.isRetryable()) {
+                lockSession.markInDoubt(holder);
+            } else if (!busy) {
+                lockSession.releaseIfInDoubt(name, holder);
                 response.throwIfFailed();
             }
             if (remainingMs <= 0) {

@@ -8,8 +8,9 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.DelayQueue;
 import java.util.concurrent.TimeUnit;
 
 /// The session that owns one client's locks, and the thread that sends its heartbeats.
@@ -31,7 +32,10 @@ final class LockSession implements AutoCloseable {
 
     /// Release requests that no node has confirmed. Without a retry, those locks would stay held
     /// for as long as this session lives.
-    private final BlockingQueue<String> pendingReleases = new LinkedBlockingQueue<>();
+    private final DelayQueue<PendingRelease> pendingReleases = new DelayQueue<>();
+
+    /// The unreleased holders with an acquire request that a node may still apply.
+    private final Set<String> holdersInDoubt = ConcurrentHashMap.newKeySet();
 
     /// The send time of the last request that the node confirmed. The node's own timeout started
     /// later than this.
@@ -73,11 +77,9 @@ final class LockSession implements AutoCloseable {
         long nextHeartbeatNanos = System.nanoTime() + interval.toNanos();
         try {
             while (!isLost()) {
-                String releasePath = pendingReleases.poll(pauseMs, TimeUnit.MILLISECONDS);
-                if (releasePath != null
-                        && api.call("DELETE", releasePath, "", interval).isRetryable()) {
-                    pendingReleases.add(releasePath);
-                    Thread.sleep(RETRY_MS);
+                PendingRelease release = pendingReleases.poll(pauseMs, TimeUnit.MILLISECONDS);
+                if (release != null) {
+                    send(release, interval);
                 }
                 long sentNanos = System.nanoTime();
                 if (sentNanos - nextHeartbeatNanos >= 0) {
@@ -98,6 +100,20 @@ final class LockSession implements AutoCloseable {
         } catch (InterruptedException closed) {
             markLost();
         }
+    }
+
+    private void send(PendingRelease release, Duration timeout) throws InterruptedException {
+        if (api.call("DELETE", release.path(), "", timeout).isRetryable()) {
+            pendingReleases.add(release);
+            Thread.sleep(RETRY_MS);
+        } else {
+            release.repetition().ifPresent(pendingReleases::add);
+        }
+    }
+
+    /// Records that an acquire request got no definite response.
+    void markInDoubt(String holder) {
+        holdersInDoubt.add(holder);
     }
 
     private void markLost() {
@@ -130,6 +146,12 @@ final class LockSession implements AutoCloseable {
         return new HeldLock(this, name, holder, token);
     }
 
+    void releaseIfInDoubt(String name, String holder) {
+        if (holdersInDoubt.contains(holder)) {
+            release(name, holder);
+        }
+    }
+
     /// Releases a lock. Retries in the background until a node confirms it or the session is over.
     void release(String name, String holder) {
         String path =
@@ -139,8 +161,14 @@ final class LockSession implements AutoCloseable {
                         + id
                         + "&holder="
                         + holder;
-        if (!isLost() && !api.callUninterruptibly("DELETE", path)) {
-            pendingReleases.add(path);
+        PendingRelease release = PendingRelease.dueNow(path, holdersInDoubt.remove(holder));
+        if (isLost()) {
+            return;
+        }
+        if (api.callUninterruptibly("DELETE", path)) {
+            release.repetition().ifPresent(pendingReleases::add);
+        } else {
+            pendingReleases.add(release);
         }
     }
 

@@ -36,6 +36,7 @@ class LockClientTest {
     private final CountDownLatch lockRequested = new CountDownLatch(1);
     private final AtomicInteger releases = new AtomicInteger();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final AtomicInteger acquiresToFail = new AtomicInteger();
     private HttpServer node;
 
     /// Whether the node grants locks; if not, it keeps their requests waiting.
@@ -66,6 +67,8 @@ class LockClientTest {
             if (exchange.getRequestURI().getPath().contains("/locks/")) {
                 if (exchange.getRequestMethod().equals("DELETE")) {
                     status = releases.incrementAndGet() <= releasesToFail ? 503 : 200;
+                } else if (acquiresToFail.getAndDecrement() > 0) {
+                    status = 503;
                 } else if (!grantsLocks) {
                     lockRequested.countDown();
                     end.await();
@@ -112,7 +115,7 @@ class LockClientTest {
             lockRequested.await();
             waiting.interrupt();
             waiting.join();
-            assertThat(releases).hasValue(1);
+            assertThat(releases).hasPositiveValue();
         }
     }
 
@@ -136,5 +139,17 @@ class LockClientTest {
                         "GET" + filter,
                         barrier,
                         barrier);
+    }
+
+    @Test
+    void releaseIsRepeatedIfAnEarlierRequestMayStillBeGranted() throws Exception {
+        try (LockClient client = client()) {
+            client.lock("certain").close();
+            acquiresToFail.set(1);
+            client.lock("in-doubt").close();
+
+            await().atMost(TIMEOUT).until(() -> releases.get() >= 3);
+            assertThat(requests).containsOnlyOnce("DELETE /api/v1/coordination/locks/certain");
+        }
     }
 }
