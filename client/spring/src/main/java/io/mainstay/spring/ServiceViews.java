@@ -24,6 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ServiceViews implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceViews.class);
 
+    /// The max subscriptions that a node accepts from one client.
+    private static final int MAX_SERVICES = 1_000;
+
     private final MainstayClient client;
     private final Duration firstViewTimeout;
     private final Runnable onChange;
@@ -88,6 +91,11 @@ public final class ServiceViews implements AutoCloseable {
     private CachedService cachedService(String service) {
         String name = service.toLowerCase(Locale.ROOT);
         CachedService existing = services.get(name);
+        if (existing == null && services.size() >= MAX_SERVICES) {
+            throw new IllegalStateException(
+                    "Cannot look up service '%s': an application can look up at most %d service names."
+                            .formatted(service, MAX_SERVICES));
+        }
         return existing != null ? existing : services.computeIfAbsent(name, this::subscribe);
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.client.ClientOptions;
 import io.mainstay.client.MainstayClient;
@@ -205,5 +206,20 @@ class MainstayAutoConfigurationTest {
                                                         .build()
                                                         .beat())
                                         .hasMillis(expected));
+    }
+
+    @Test
+    void lookupBeyondTheLimitOfServiceNamesFails() {
+        application.run(
+                context -> {
+                    ServiceViews views = context.getBean(ServiceViews.class);
+                    for (int i = 0; i < 1_000; i++) {
+                        views.view("service-" + i);
+                    }
+                    DiscoveryClient client = context.getBean(DiscoveryClient.class);
+                    assertThatThrownBy(() -> client.getInstances("further"))
+                            .hasMessageContaining("at most 1000");
+                    assertThat(client.getInstances("service-0")).isEmpty();
+                });
     }
 }
