@@ -130,13 +130,25 @@ final class RegistrationTracker {
             done.completeExceptionally(new RefusedException("No node is connected."));
             return;
         }
-        registrations.values().forEach(registration -> registration.drained = true);
+        long drainedAtMs = nextChangeMs();
+        for (TrackedRegistration registration : registrations.values()) {
+            registration.drained = true;
+            registration.changedAtMs = drainedAtMs;
+        }
         long requestId = ++lastRequestId;
         drains.put(requestId, done);
         sender.accept(
                 ClientFrame.newBuilder()
-                        .setDrain(Drain.newBuilder().setRequestId(requestId))
+                        .setDrain(
+                                Drain.newBuilder()
+                                        .setRequestId(requestId)
+                                        .setChangedAtMs(drainedAtMs))
                         .build());
+    }
+
+    private long nextChangeMs() {
+        lastChangeMs = Math.max(lastChangeMs + 1, loop.wallMs());
+        return lastChangeMs;
     }
 
     void onResult(Result result) {
@@ -191,7 +203,7 @@ final class RegistrationTracker {
 
         private long requestId;
 
-        /// The time of the last change to `desired`; 0 until it is first sent.
+        /// The time of the last update, drain or cancel; 0 until it is first sent.
         private long changedAtMs;
 
         TrackedRegistration(Instance instance) {
@@ -207,18 +219,19 @@ final class RegistrationTracker {
                 return;
             }
             requestId = ++lastRequestId;
+            if (changedAtMs == 0) {
+                changedAtMs = nextChangeMs();
+            }
             ClientFrame.Builder frame = ClientFrame.newBuilder();
             if (cancelled) {
                 frame.setCancel(
                         Cancel.newBuilder()
+                                .setChangedAtMs(changedAtMs)
                                 .setRequestId(requestId)
                                 .setService(ProtoConverter.service(key.service()))
                                 .setInstanceId(key.instanceId()));
             } else {
-                if (changedAtMs == 0) {
-                    lastChangeMs = Math.max(lastChangeMs + 1, loop.wallMs());
-                    changedAtMs = lastChangeMs;
-                }
+
                 frame.setRegister(
                         Register.newBuilder()
                                 .setChangedAtMs(changedAtMs)
@@ -321,8 +334,12 @@ final class RegistrationTracker {
                                         previous.completeExceptionally(e);
                                     }
                                 });
-                        drained = false;
+                        boolean wasCancelled = cancelled;
                         change.run();
+                        if (drained || cancelled != wasCancelled) {
+                            changedAtMs = 0;
+                        }
+                        drained = false;
                         sendRequest();
                     });
             return done;

@@ -101,4 +101,29 @@ class RegistrationTrackerTest {
         loop.advance(60_000);
         assertThat(one.registered()).isFalse();
     }
+
+    @Test
+    void drainsAndCancelsAreOrderedAmongRegistrations() {
+        Registration one = link.register(instance().build());
+        loop.advance(1);
+        link.drain();
+        loop.advance(1);
+        one.update(one.instance());
+        loop.advance(1);
+        one.cancel();
+        one.update(one.instance());
+        loop.advance(1);
+
+        assertThat(
+                        node.frames.stream()
+                                .map(
+                                        frame ->
+                                                frame.getRegister().getChangedAtMs()
+                                                        + frame.getDrain().getChangedAtMs()
+                                                        + frame.getCancel().getChangedAtMs())
+                                .filter(timeMs -> timeMs > 0))
+                .hasSize(5)
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
 }

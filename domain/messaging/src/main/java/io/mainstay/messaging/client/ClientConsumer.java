@@ -279,7 +279,7 @@ public final class ClientConsumer {
                 spec.autoAck(),
                 spec.exclusive(),
                 spec.prefetch(),
-                true,
+                current == null || !current.isStandby(),
                 current == null ? -1 : current.nextOffset(),
                 arguments);
     }

@@ -78,6 +78,11 @@ public record InstanceRegistration(
         return with(status, ownerStampMs);
     }
 
+    /// Returns a copy that is out of service, and that no change from before `stampMs` replaces.
+    public InstanceRegistration drained(long stampMs) {
+        return with(ServiceInstanceStatus.OUT_OF_SERVICE, Math.max(ownerStampMs, stampMs));
+    }
+
     /// Returns a copy that replaces an instance regardless of its owner's timestamp.
     public InstanceRegistration withoutOwnerStamp() {
         return with(declared, 0);

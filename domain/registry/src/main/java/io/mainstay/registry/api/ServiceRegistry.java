@@ -37,6 +37,13 @@ public interface ServiceRegistry {
 
     void cancel(InstanceKey key, Consumer<Result<Long>> done);
 
+    /// Like [#cancel], but keeps an instance that `holder` has changed after its timestamp `stampMs`.
+    /// A timestamp of 0 always cancels.
+    default void cancelAsOf(
+            InstanceKey key, String holder, long stampMs, Consumer<Result<Long>> done) {
+        cancel(key, done);
+    }
+
     /// Sets an operator's status override; see [RegisteredInstance#status()]. Has no effect if the
     /// instance already has that status.
     void override(InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done);

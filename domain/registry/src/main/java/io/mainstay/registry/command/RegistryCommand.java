@@ -63,6 +63,11 @@ public sealed interface RegistryCommand {
     @Tag(2)
     record Cancel(InstanceKey key) implements RegistryCommand {}
 
+    /// Like [Cancel], but keeps an instance that `holder` has changed after its timestamp `stampMs`.
+    @Tag(21)
+    @Since(FormatLevel.V0_4)
+    record CancelAsOf(InstanceKey key, String holder, long stampMs) implements RegistryCommand {}
+
     /// Removes an instance whose lease expired.
     ///
     /// @param registration raft offset of the registration to evict; a newer registration is kept
@@ -171,6 +176,7 @@ public sealed interface RegistryCommand {
             case Register each -> ServiceName.of(each.registration.key());
             case RegisterIf each -> ServiceName.of(each.registration.key());
             case Cancel each -> ServiceName.of(each.key);
+            case CancelAsOf each -> ServiceName.of(each.key);
             case Evict each -> ServiceName.of(each.key);
             case Override each -> ServiceName.of(each.key);
             case ClearOverride each -> ServiceName.of(each.key);

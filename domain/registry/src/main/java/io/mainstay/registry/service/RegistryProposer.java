@@ -61,6 +61,17 @@ final class RegistryProposer {
         return retentionMs > 0 && acceptsFormatLevel(FormatLevel.V0_4) ? retentionMs : 0;
     }
 
+    /// Only Nacos instances retain overrides, and their clients send no timestamps.
+    RegistryCommand cancellation(InstanceKey key, String holder, long stampMs) {
+        int retentionMs = retentionMs(key, false);
+        if (retentionMs > 0) {
+            return new RegistryCommand.RemoveRetaining(key, Long.MAX_VALUE, retentionMs);
+        }
+        return stampMs > 0 && acceptsFormatLevel(FormatLevel.V0_4)
+                ? new RegistryCommand.CancelAsOf(key, holder, stampMs)
+                : new RegistryCommand.Cancel(key);
+    }
+
     /// Does not check for overrides, because one may be committed ahead of the eviction.
     RegistryCommand eviction(InstanceKey key, long registration) {
         int retentionMs = retentionMs(key, true);

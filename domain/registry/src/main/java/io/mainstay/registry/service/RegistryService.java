@@ -35,7 +35,6 @@ import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.ServiceSummary;
 import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
@@ -323,15 +322,14 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
+        cancelAsOf(key, "", 0, done);
+    }
+
+    @Override
+    public void cancelAsOf(
+            InstanceKey key, String holder, long stampMs, Consumer<Result<Long>> done) {
         if (!provisional.cancel(key, isKnown(ReadScope.of(key)), done)) {
-            int retentionMs = proposer.retentionMs(key, false);
-            proposer.submit(
-                    key,
-                    retentionMs == 0
-                            ? new Cancel(key)
-                            : new RegistryCommand.RemoveRetaining(key, Long.MAX_VALUE, retentionMs),
-                    true,
-                    done);
+            proposer.submit(key, proposer.cancellation(key, holder, stampMs), true, done);
         }
     }
 

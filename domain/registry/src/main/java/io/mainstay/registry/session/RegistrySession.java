@@ -5,7 +5,6 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +209,8 @@ public final class RegistrySession {
         return isTakenOver;
     }
 
-    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
+    /// @param stampMs the client's timestamp of this change; 0 if it has none
+    public void cancel(InstanceKey key, long stampMs, Consumer<Result<Long>> done) {
         synchronized (this) {
             desired.remove(key);
             pending.merge(key, 1, Integer::sum);
@@ -218,6 +218,8 @@ public final class RegistrySession {
         manager.unassign(key, this);
         manager.cancel(
                 key,
+                clientId,
+                stampMs,
                 outcome -> {
                     removePending(key);
                     done.accept(outcome);
@@ -227,15 +229,14 @@ public final class RegistrySession {
     /// Sets all instances to OUT_OF_SERVICE. When the connection then closes, they are removed
     /// without a grace period.
     ///
+    /// @param stampMs the client's timestamp of this change; 0 if it has none
     /// @param done called once, with a failure if any instance could not be updated
-    public void drain(Consumer<Result<Long>> done) {
+    public void drain(long stampMs, Consumer<Result<Long>> done) {
         List<InstanceRegistration> drained = new ArrayList<>();
         boolean mayAdopt;
         synchronized (this) {
             draining = true;
-            desired.replaceAll(
-                    (key, registration) ->
-                            registration.withDeclared(ServiceInstanceStatus.OUT_OF_SERVICE));
+            desired.replaceAll((key, registration) -> registration.drained(stampMs));
             drained.addAll(desired.values());
             mayAdopt = pending.isEmpty();
             desired.keySet().forEach(key -> pending.merge(key, 1, Integer::sum));

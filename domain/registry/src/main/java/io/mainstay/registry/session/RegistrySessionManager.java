@@ -262,7 +262,7 @@ public final class RegistrySessionManager {
                 && existing.ownerStampMs() > registration.ownerStampMs();
     }
 
-    void cancel(InstanceKey key, Consumer<Result<Long>> done) {
-        whenKnown(key, () -> registry.cancel(key, done));
+    void cancel(InstanceKey key, String holder, long stampMs, Consumer<Result<Long>> done) {
+        whenKnown(key, () -> registry.cancelAsOf(key, holder, stampMs, done));
     }
 }

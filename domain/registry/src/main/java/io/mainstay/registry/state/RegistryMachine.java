@@ -140,6 +140,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                     case RegistryCommand.RegisterIf conditional ->
                             registerIf(offset, timeMs, conditional);
                     case Cancel(InstanceKey key) -> cancel(offset, timeMs, key);
+                    case RegistryCommand.CancelAsOf cancel -> cancelAsOf(offset, timeMs, cancel);
                     case Evict(InstanceKey key, long registration) ->
                             evict(offset, timeMs, key, registration);
                     case Override(InstanceKey key, ServiceInstanceStatus status) ->
@@ -224,6 +225,15 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
     private Result<Long> cancel(long offset, long timeMs, InstanceKey key) {
         RegisteredInstance before = find(key);
         return before == null ? ServiceRegistry.NOT_FOUND : remove(before, offset, timeMs);
+    }
+
+    private Result<Long> cancelAsOf(long offset, long timeMs, RegistryCommand.CancelAsOf command) {
+        RegisteredInstance current = find(command.key());
+        return current != null
+                        && current.holder().equals(command.holder())
+                        && current.ownerStampMs() > command.stampMs()
+                ? new Result.Applied<>(current.revision())
+                : cancel(offset, timeMs, command.key());
     }
 
     private Result<Long> evict(long offset, long timeMs, InstanceKey key, long registration) {

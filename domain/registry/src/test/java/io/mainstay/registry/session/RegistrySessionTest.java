@@ -50,7 +50,7 @@ class RegistrySessionTest {
                 RegistryTestData.registration(key, ServiceInstanceStatus.UP, new LeaseTerms(1, 1)),
                 _ -> {});
 
-        session.drain(_ -> {});
+        session.drain(0, _ -> {});
 
         assertThat(proposed.getLast())
                 .isEqualTo(valid.withDeclared(ServiceInstanceStatus.OUT_OF_SERVICE));

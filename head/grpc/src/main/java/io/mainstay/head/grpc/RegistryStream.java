@@ -170,9 +170,15 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                                 current,
                                 frame.getCancel().getService(),
                                 frame.getCancel().getInstanceId());
-                current.cancel(key, responder(frame.getCancel().getRequestId()));
+                current.cancel(
+                        key,
+                        frame.getCancel().getChangedAtMs(),
+                        responder(frame.getCancel().getRequestId()));
             }
-            case DRAIN -> current.drain(responder(frame.getDrain().getRequestId()));
+            case DRAIN ->
+                    current.drain(
+                            frame.getDrain().getChangedAtMs(),
+                            responder(frame.getDrain().getRequestId()));
             case LEAVE -> {
                 current.leave();
                 close(Status.OK);

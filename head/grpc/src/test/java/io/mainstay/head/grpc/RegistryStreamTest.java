@@ -330,6 +330,46 @@ class RegistryStreamTest {
         }
     }
 
+    @Test
+    void lateFramesOfAnAbandonedStreamUndoNeitherADrainNorARegistration() throws Exception {
+        InstanceKey key = new InstanceKey("default", "ORDERS", "a");
+        try (GrpcRegistryTestClient abandoned = client();
+                GrpcRegistryTestClient current = client()) {
+            abandoned.hello("owner");
+            current.hello("owner");
+            zoneAfterRegistering(current, "east", 20);
+
+            awaitDone(abandoned, cancelAt(10));
+            assertThat(node.registry.instance(key)).isPresent();
+
+            ClientFrame.Builder drain = ClientFrame.newBuilder();
+            drain.getDrainBuilder().setChangedAtMs(30);
+            awaitDone(current, drain);
+            zoneAfterRegistering(abandoned, "east", 20);
+            assertThat(node.registry.instance(key).orElseThrow().status())
+                    .isEqualTo(ServiceInstanceStatus.OUT_OF_SERVICE);
+
+            awaitDone(current, cancelAt(40));
+            assertThat(node.registry.instance(key)).isEmpty();
+        }
+    }
+
+    private static ClientFrame.Builder cancelAt(long changedAtMs) {
+        ClientFrame.Builder frame = ClientFrame.newBuilder();
+        frame.getCancelBuilder()
+                .setService("orders")
+                .setInstanceId("a")
+                .setChangedAtMs(changedAtMs);
+        return frame;
+    }
+
+    private static void awaitDone(GrpcRegistryTestClient client, ClientFrame.Builder frame)
+            throws Exception {
+        client.send(frame);
+        assertThat(client.next(ServerFrame::hasResult, ServerFrame::getResult).getCode())
+                .isEqualTo(Result.Code.DONE);
+    }
+
     private String zoneAfterRegistering(
             GrpcRegistryTestClient client, String zone, long changedAtMs) throws Exception {
         ClientFrame.Builder frame =

@@ -174,7 +174,7 @@ final class ConnectionInstances implements RegistrySessionConnection {
         if (session.releaseIfTakenOver(key)) {
             done.accept(ServiceRegistry.NOT_FOUND);
         } else {
-            session.cancel(key, done);
+            session.cancel(key, 0, done);
         }
     }
 
