@@ -3,7 +3,9 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultConsumer;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
@@ -36,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -204,6 +207,51 @@ class ClusterMonitoringTest {
         String url = cluster.node(node).addresses().get("gateway");
         assertThat(url).isNotNull();
         return TestHttp.get(url + path).status();
+    }
+
+    @Test
+    void everyNodeShowsWhichConsumerIsTheSingleActiveOne() throws Exception {
+        try (var first = consumeSingleActive(1);
+                var second = consumeSingleActive(2);
+                var _ = consumeSingleActive(3)) {
+            assertActive(Map.of("c1", true, "c2", false, "c3", false));
+            first.channel().basicCancel("c1");
+            assertActive(Map.of("c2", true, "c3", false));
+            second.channel().close();
+            assertActive(Map.of("c3", true));
+        }
+    }
+
+    private record OpenConsumer(Channel channel) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            channel.getConnection().close();
+        }
+    }
+
+    private static OpenConsumer consumeSingleActive(int node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(cluster.node(node).amqpPort());
+        Channel channel = factory.newConnection().createChannel();
+        channel.queueDeclare("single", true, false, true, Map.of("x-single-active-consumer", true));
+        channel.basicConsume("single", true, "c" + node, new DefaultConsumer(channel));
+        return new OpenConsumer(channel);
+    }
+
+    private static void assertActive(Map<String, Boolean> expected) {
+        for (int node : List.of(1, 2, 3)) {
+            String url = cluster.node(node).addresses().get("rabbitmq") + "/api/consumers";
+            eventually(
+                    () -> {
+                        Map<Object, Object> active = new HashMap<>();
+                        for (Object consumer : (List<?>) CliJson.parse(getAs("guest:guest", url))) {
+                            active.put(
+                                    CliJson.member(consumer, "consumer_tag"),
+                                    CliJson.member(consumer, "active"));
+                        }
+                        assertThat(active).isEqualTo(expected);
+                    });
+        }
     }
 
     private static String api(EmbeddedNode node, String path) {

@@ -12,6 +12,9 @@ public interface DeliveryListener {
     /// Delivers a message. The listener may retain its bytes but must not modify them.
     void onDelivery(QueueConsumer consumer, Delivery delivery);
 
+    /// Called after [QueueConsumer#isStandby] has changed at a leader on this node.
+    default void onStandbyChanged(QueueConsumer consumer) {}
+
     /// Marks the end of a batch of deliveries, so that the listener can flush.
     void onDeliveryBatchEnd();
 

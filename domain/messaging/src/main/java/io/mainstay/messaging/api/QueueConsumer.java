@@ -21,6 +21,11 @@ public interface QueueConsumer {
         return false;
     }
 
+    /// Whether another consumer is the single active one. Any thread, and may be slightly stale.
+    default boolean isStandby() {
+        return false;
+    }
+
     /// The next offset to deliver to a stream consumer; -1 for other consumers, and until the
     /// subscription is established. May be called from any thread, and may be slightly stale.
     long nextOffset();

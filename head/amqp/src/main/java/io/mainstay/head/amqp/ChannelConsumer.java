@@ -113,7 +113,7 @@ final class ChannelConsumer implements DeliveryListener {
                 options.autoAck(),
                 options.exclusive(),
                 options.prefetch(),
-                true,
+                consumer == null || !consumer.isStandby(),
                 consumer == null ? -1 : consumer.nextOffset(),
                 options.arguments());
     }

@@ -185,6 +185,11 @@ final class ConsumerHandle implements QueueConsumer {
     }
 
     @Override
+    public boolean isStandby() {
+        return state.isStandby();
+    }
+
+    @Override
     public long nextOffset() {
         return state.nextOffset;
     }

@@ -111,6 +111,11 @@ final class ConsumerSelector {
         return all.isEmpty() ? null : (claimants.isEmpty() ? all : claimants).first();
     }
 
+    /// Returns the consumer that is, or is about to be, the single active one; `null` if all are active.
+    @Nullable QueueConsumerState designated(boolean singleActive) {
+        return singleActive || !claimants.isEmpty() ? first() : null;
+    }
+
     /// Returns whether another consumer is, or is about to be, the single active one.
     boolean isOutranked(QueueConsumerState consumer, boolean singleActive) {
         return (singleActive || !claimants.isEmpty()) && first() != consumer;

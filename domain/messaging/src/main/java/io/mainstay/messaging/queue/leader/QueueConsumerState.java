@@ -21,6 +21,8 @@ final class QueueConsumerState extends DeliveryOwner {
     /// A stream consumer's next offset, for monitoring; -1 for other consumers.
     volatile long nextOffset = -1;
 
+    private volatile boolean isStandby;
+
     /// The order in which the consumer subscribed, and in which it was last served. Maintained by
     /// [ConsumerSelector].
     long arrival;
@@ -209,6 +211,19 @@ final class QueueConsumerState extends DeliveryOwner {
                         .mapToLong(Long::longValue)
                         .filter(sequence -> sequence >= first && sequence <= last)
                         .toArray();
+    }
+
+    /// Any thread.
+    boolean isStandby() {
+        return isStandby;
+    }
+
+    void setStandby(boolean standby, QueueDispatcher dispatcher) {
+        if (isStandby != standby) {
+            isStandby = standby;
+            outbox.add(() -> listener.onStandbyChanged(handle));
+            dispatcher.markForFlush(outbox);
+        }
     }
 
     /// @param resumePoint see [LocalQueueSession#resumePoint]

@@ -24,6 +24,9 @@ final class QueueSubscriptions {
     private final ConsumerHandover handover;
     private boolean hadConsumer;
 
+    /// The consumer behind which the others were last reported to stand by.
+    private @Nullable QueueConsumerState designated;
+
     QueueSubscriptions(
             QueueDispatcher dispatcher,
             LeaderQueue queue,
@@ -118,6 +121,22 @@ final class QueueSubscriptions {
             queue.openScanner().onConsumerAdded(consumer);
         }
         onSubscribed(consumer, consumer.arrival);
+        updateStandby();
+        consumer.setStandby(designated != null && designated != consumer, dispatcher);
+    }
+
+    private void updateStandby() {
+        QueueConsumerState before = designated;
+        QueueConsumerState now = consumers.designated(queue.view.settings().singleActiveConsumer());
+        designated = now;
+        if (before != now) {
+            for (QueueConsumerState consumer :
+                    before == null || now == null ? consumers.toList() : List.of(before, now)) {
+                if (consumer.subscribed) {
+                    consumer.setStandby(now != null && now != consumer, dispatcher);
+                }
+            }
+        }
     }
 
     private void onSubscribed(QueueConsumerState consumer, long resumePoint) {
@@ -140,7 +159,9 @@ final class QueueSubscriptions {
         if (queue.scanner() instanceof QueueScanner scanner) {
             scanner.onConsumerRemoved(consumer);
         }
-        return !consumer.spec.options().browsing() && consumers.remove(consumer);
+        boolean removed = !consumer.spec.options().browsing() && consumers.remove(consumer);
+        updateStandby();
+        return removed;
     }
 
     private List<QueueConsumerState> consumersAndBrowsers() {

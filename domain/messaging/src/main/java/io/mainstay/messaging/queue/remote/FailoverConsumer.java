@@ -201,6 +201,11 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     }
 
     @Override
+    public boolean isStandby() {
+        return delegate.isStandby();
+    }
+
+    @Override
     public long nextOffset() {
         return delegate.nextOffset();
     }

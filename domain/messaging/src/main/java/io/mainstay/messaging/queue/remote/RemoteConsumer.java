@@ -52,6 +52,7 @@ final class RemoteConsumer implements QueueConsumer {
 
     private boolean cancelled;
     private volatile long nextOffset = -1;
+    private volatile boolean isStandby;
 
     /// The deliveries that the listener still accepts, if the consumer is credited.
     private long credit;
@@ -115,6 +116,7 @@ final class RemoteConsumer implements QueueConsumer {
 
     /// Subscribes, or resumes, on a leader that does not know this consumer yet.
     void subscribe() {
+        isStandby = false;
         offered.clear();
         sendConsume();
         receivedCount = 0;
@@ -206,6 +208,10 @@ final class RemoteConsumer implements QueueConsumer {
     void onAutoAckedByFormerLeader(long sequence) {
         unacked.add(sequence);
         settle(sequence, sequence, Settlement.ACK);
+    }
+
+    void onStandby(boolean standby) {
+        isStandby = standby;
     }
 
     void onDrained(long drain) {
@@ -309,6 +315,11 @@ final class RemoteConsumer implements QueueConsumer {
     @Override
     public boolean hasOptions() {
         return !spec.options().isNone();
+    }
+
+    @Override
+    public boolean isStandby() {
+        return isStandby;
     }
 
     @Override

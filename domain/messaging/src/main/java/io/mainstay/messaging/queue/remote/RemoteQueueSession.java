@@ -409,6 +409,8 @@ final class RemoteQueueSession
                     dispatch(number, consumer -> consumer.onOffer(offer, bodyBytes));
             case SessionResponse.OfferWithdrawn(long number, long offer) ->
                     dispatch(number, consumer -> consumer.onOfferWithdrawn(offer));
+            case SessionResponse.Standby(long number, boolean isStandby) ->
+                    dispatch(number, consumer -> consumer.onStandby(isStandby));
             case SessionResponse.Drained(long number, long drain) ->
                     dispatch(number, consumer -> consumer.onDrained(drain));
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs)

@@ -19,11 +19,14 @@ final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Lis
     private final RemoteDeliveryWindow window;
     private @Nullable QueueConsumer consumer;
     private long deliveryCount;
+    private final boolean hasLevel6;
 
+    /// @param budget `null` below format level 6
     ServedConsumer(ServedSession session, long number, @Nullable RemoteDeliveryBudget budget) {
         this.window = new RemoteDeliveryWindow(budget, this);
         this.session = session;
         this.number = number;
+        this.hasLevel6 = budget != null;
     }
 
     void attach(QueueConsumer local) {
@@ -89,6 +92,13 @@ final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Lis
     public void onSubscribed(QueueConsumer source) {
         session.respond(
                 new SessionResponse.Subscribed(number, LocalQueueSession.resumePoint(source)));
+    }
+
+    @Override
+    public void onStandbyChanged(QueueConsumer source) {
+        if (hasLevel6) {
+            session.respond(new SessionResponse.Standby(number, source.isStandby()));
+        }
     }
 
     @Override

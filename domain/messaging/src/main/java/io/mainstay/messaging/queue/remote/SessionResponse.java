@@ -50,6 +50,10 @@ sealed interface SessionResponse {
     @Tag(17)
     record OfferWithdrawn(long consumer, long offer) implements SessionResponse {}
 
+    /// Reports whether another consumer is the single active one. Since format level 6.
+    @Tag(19)
+    record Standby(long consumer, boolean isStandby) implements SessionResponse {}
+
     @Tag(5)
     record TimedOut(long consumer, long sequence, long timeoutMs) implements SessionResponse {}
 
