@@ -37,12 +37,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Runs rocketmq-client-java against a node, which is a process in the long run. The clients use TLS unless a test turns it off.
@@ -165,6 +167,24 @@ class RocketMqGrpcTest {
         assertThat(consume(bySql, 2)).containsExactly("11", "12");
         bySql.subscribe("filtered", new FilterExpression("a >", FilterExpressionType.SQL92));
         assertThatThrownBy(() -> bySql.receive(1, SECOND)).hasMessageContaining("40010");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void groupWithTooManyFiltersIsRejectedAndMissesNoMessage() throws Exception {
+        List<SimpleConsumer> members = new ArrayList<>();
+        for (int i = 0; i < 34; i++) {
+            members.add(clients.simple("crowded", "crowded", new FilterExpression("t" + i)));
+        }
+        send("crowded", IntStream.range(0, 34).mapToObj(i -> "t" + i).toArray(String[]::new));
+
+        assertThatThrownBy(() -> members.getFirst().receive(1, Duration.ofHours(1)))
+                .hasMessageContainingAll("40010", "33 different filters");
+
+        members.removeFirst().close();
+        for (int i = 0; i < 33; i++) {
+            assertThat(consume(members.get(i), 1)).containsExactly("t" + (i + 1));
+        }
     }
 
     @Test

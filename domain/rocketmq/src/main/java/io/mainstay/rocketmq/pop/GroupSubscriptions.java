@@ -20,13 +20,14 @@ final class GroupSubscriptions {
     /// Outlasts the reconnect of a member whose node has failed.
     private static final long REMEMBER_MS = 30_000;
 
-    private static final int MAX_FILTERS = 32;
+    static final int MAX_FILTERS = 32;
 
     private record Other(MessageFilter filter, long seenMs) {}
 
     private final GroupMember.Subscription own;
     private final Map<Long, Other> others = new TreeMap<>();
     private final Set<String> pulledTopics = new HashSet<>();
+    private boolean hasTooManyFilters;
 
     GroupSubscriptions(String topic, MessageFilter filter) {
         this.own = new GroupMember.Subscription(topic, filter.type(), filter.expression());
@@ -34,6 +35,7 @@ final class GroupSubscriptions {
 
     void update(List<GroupMember> members, long nowMs) {
         pulledTopics.clear();
+        hasTooManyFilters = false;
         others.values().removeIf(other -> nowMs - other.seenMs() > REMEMBER_MS);
         for (GroupMember member : members) {
             for (GroupMember.Subscription subscription : member.subscriptions()) {
@@ -56,7 +58,14 @@ final class GroupSubscriptions {
             others.put(
                     fingerprint,
                     new Other(known == null ? subscription.parse() : known.filter(), nowMs));
+        } else {
+            hasTooManyFilters = true;
         }
+    }
+
+    /// Whether a member's filter is not remembered. Consuming would then skip that member's messages.
+    boolean hasTooManyFilters() {
+        return hasTooManyFilters;
     }
 
     /// Whether remoting consumers have the topic's queues. They would get each message too.

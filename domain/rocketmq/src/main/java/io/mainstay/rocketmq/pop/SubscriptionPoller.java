@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.pop;
 
 import io.mainstay.common.memory.ResponseScheduler;
+import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.MessageFilter;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.topics.api.CommittedOffset;
@@ -130,10 +131,28 @@ final class SubscriptionPoller {
         if (!isRefreshing && (!isCurrent || nowMs() - refreshedMs >= REFRESH_MS)) {
             refresh();
         }
-        if (isCurrent) {
+        if (mayConsume()) {
             queues.values().forEach(QueuePoller::poll);
             dispatch();
+        } else if (isCurrent) {
+            rejectWaiting();
         }
+    }
+
+    private boolean mayConsume() {
+        return isCurrent && !subscriptions.hasTooManyFilters();
+    }
+
+    private void rejectWaiting() {
+        var rejection =
+                new BrokerException(
+                        BrokerException.Reason.INVALID_FILTER,
+                        "Group '%s' has more than %d different filters for topic '%s'; use separate groups"
+                                .formatted(
+                                        group.name(),
+                                        GroupSubscriptions.MAX_FILTERS + 1,
+                                        topic.name()));
+        List.copyOf(waiting).forEach(waiter -> waiter.result().completeExceptionally(rejection));
     }
 
     /// Looks for new queues, other members and reset offsets. Consumption continues if that fails.
@@ -190,7 +209,7 @@ final class SubscriptionPoller {
     }
 
     boolean hasDemand() {
-        return isCurrent && !(waiting.isEmpty() && served.isEmpty());
+        return mayConsume() && !(waiting.isEmpty() && served.isEmpty());
     }
 
     void onReady(QueuePoller queue) {
@@ -199,7 +218,7 @@ final class SubscriptionPoller {
     }
 
     private void dispatch() {
-        while (isCurrent && !ready.isEmpty() && !waiting.isEmpty()) {
+        while (mayConsume() && !ready.isEmpty() && !waiting.isEmpty()) {
             Waiter waiter = waiting.removeFirst();
             if (!waiter.result().isDone()) {
                 served.add(waiter);
