@@ -14,6 +14,7 @@ import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -222,7 +223,7 @@ final class FetchOperation {
     }
 
     private boolean isReadCommitted() {
-        return request.isolationLevel() == 1;
+        return request.isolationLevel() != IsolationLevel.READ_UNCOMMITTED.id();
     }
 
     private void onReadOutcome(CachedPartition partition, PendingRead read) {

@@ -101,7 +101,7 @@ record ListOffsetsCall(TopicStore logs) {
         }
         ListOffsetsRequestData request = call.data(ListOffsetsRequestData.class);
         boolean committedOnly =
-                request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
+                request.isolationLevel() != IsolationLevel.READ_UNCOMMITTED.id()
                         && request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
         long end = committedOnly ? position.stableEnd() : position.end();
         long time = partition.timestamp();
