@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,20 @@ final class ConfigChecks {
         }
         findings.add(checkConsole(config));
         Set<Integer> ownPorts = RunningNodeProbe.openPorts(config.dataDir());
+        // With a data directory of its own, the caller means another node than the running one.
+        if (ownPorts.isEmpty() && !config.values().isExplicitlySet("data.dir")) {
+            Optional<Set<Integer>> reported = RunningNodeProbe.requestPorts(config);
+            if (reported.filter(Set::isEmpty).isPresent()) {
+                findings.add(
+                        DoctorFinding.warn(
+                                "ports",
+                                "not checked: a node is running, and lists its ports only to its users",
+                                "Pass that node's --data or --config."));
+                return findings;
+            }
+            ownPorts = reported.orElse(ownPorts);
+        }
+
         for (HeadFactory head : config.modules().heads()) {
             if (head.isEnabled(config.values())) {
                 findings.addAll(checkPorts(config, head, ownPorts));

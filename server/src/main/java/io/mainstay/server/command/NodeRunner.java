@@ -38,9 +38,8 @@ final class NodeRunner {
     /// Starts the node and returns when it serves clients.
     ///
     /// @param file the ready file that receives the addresses; null for none
-    /// @return the URL of every listener, by name
     /// @throws IOException with a user-facing message
-    Map<String, String> start(@Nullable Path file) throws IOException {
+    StartedNode start(@Nullable Path file) throws IOException {
         StartedNode started = starter.start(config);
         node.set(started);
         Runtime.getRuntime()
@@ -58,7 +57,7 @@ final class NodeRunner {
                     }
                 });
         systemd.notifyReady();
-        return started.addresses();
+        return started;
     }
 
     private static void updateReadyFile(Path file, Map<String, String> addresses) {

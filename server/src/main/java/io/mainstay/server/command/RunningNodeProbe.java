@@ -1,15 +1,24 @@
 package io.mainstay.server.command;
 
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.server.config.NodeConfig;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -18,6 +27,8 @@ final class RunningNodeProbe {
 
     /// A [ReadyFile] in the data directory. It is stale unless the directory is locked.
     static final String LISTENERS_FILE = "listeners.json";
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private RunningNodeProbe() {}
 
@@ -34,16 +45,41 @@ final class RunningNodeProbe {
     /// Returns no ports if no node is running.
     static Set<Integer> openPorts(Path dataDir) {
         try {
-            if (isRunning(dataDir)
-                    && CliJson.parse(Files.readString(dataDir.resolve(LISTENERS_FILE)))
-                            instanceof Map<?, ?> urls) {
-                return urls.values().stream()
-                        .map(url -> URI.create(String.valueOf(url)).getPort())
-                        .collect(Collectors.toSet());
-            }
-            return Set.of();
+            return isRunning(dataDir)
+                    ? ports(CliJson.parse(Files.readString(dataDir.resolve(LISTENERS_FILE))))
+                    : Set.of();
         } catch (IOException | RuntimeException unreadable) {
             return Set.of();
         }
+    }
+
+    /// Requests the ports of the node at the configured admin port, without credentials.
+    ///
+    /// @return empty if no node responds; an empty set if it requires credentials
+    static Optional<Set<Integer>> requestPorts(NodeConfig config) {
+        int port = config.values().intValue("http.port");
+        if (port == 0) {
+            return Optional.empty();
+        }
+        try {
+            URI server = new URI("http", null, config.bind(), port, null, null, null);
+            Object overview = new AdminClient(server, null, null, REQUEST_TIMEOUT).get("/overview");
+            return Optional.ofNullable(CliJson.member(overview, "addresses"))
+                    .map(RunningNodeProbe::ports);
+        } catch (CliException failure) {
+            return failure.exitCode() == ExitCode.AUTH && !failure.errorCode().isEmpty()
+                    ? Optional.of(Set.of())
+                    : Optional.empty();
+        } catch (URISyntaxException | IllegalArgumentException notANode) {
+            return Optional.empty();
+        }
+    }
+
+    private static Set<Integer> ports(@Nullable Object addresses) {
+        return addresses instanceof Map<?, ?> urls
+                ? urls.values().stream()
+                        .map(url -> URI.create(String.valueOf(url)).getPort())
+                        .collect(Collectors.toSet())
+                : Set.of();
     }
 }

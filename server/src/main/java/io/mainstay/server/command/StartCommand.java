@@ -9,6 +9,7 @@ import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.MigrationSettings;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
+import io.mainstay.server.node.StartedNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -143,14 +144,15 @@ public final class StartCommand implements Callable<Integer> {
                         "");
     }
 
-    private void printBanner(Map<String, String> addresses, NodeConfig config) {
+    private void printBanner(StartedNode node, NodeConfig config) {
         CommandSpec present = spec;
         if (present != null) {
-            printBanner(present.commandLine().getOut(), addresses, config);
+            printBanner(present.commandLine().getOut(), node, config);
         }
     }
 
-    static void printBanner(PrintWriter out, Map<String, String> addresses, NodeConfig config) {
+    static void printBanner(PrintWriter out, StartedNode node, NodeConfig config) {
+        Map<String, String> addresses = node.addresses();
         out.println("Mainstay " + BuildInfo.current() + " is ready.");
         out.println();
         TextTable table = new TextTable("listener", "address");
@@ -165,6 +167,10 @@ public final class StartCommand implements Callable<Integer> {
         }
         out.println("Data       " + config.dataDir().toAbsolutePath().normalize());
         out.println();
+        for (String failure : node.listenerFailures()) {
+            out.println("WARNING: " + failure);
+            out.println();
+        }
         out.println("Next:");
         String server = http == null || http.endsWith(":8700") ? "" : " --server " + http;
         out.println("  mainstay status" + server);

@@ -83,12 +83,13 @@ public record NodeHealth(
                     "backup-failed",
                     "object-store-failed");
 
-    /// The codes of the problems that a client's application causes, and that no node can resolve.
+    /// The codes of the problems that another program causes, and that no node can resolve.
     private static final Set<String> APPLICATION_CODES =
             Set.of(
                     "buffers-full",
                     "circuit-breaker-open",
                     "consumer-lag-growing",
+                    "listener-unavailable",
                     "nacos-bridge",
                     "nacos-namespace-alias",
                     "queue-backlog-growing",

@@ -146,7 +146,7 @@ final class HeadManager implements NodeHeads, DataListeners {
                     && !storedListeners.contains(factory)) {
                 throw inUse;
             }
-            LOG.warn("{} The node continues without this listener.", inUse.getMessage());
+            headContext.reportUnavailable(inUse);
             return Optional.empty();
         }
     }

@@ -23,6 +23,7 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.SettingsAdmin;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.UnavailableListeners;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.base.traffic.TrafficMonitor;
@@ -107,6 +108,7 @@ public final class ServerNode implements StartedNode {
     private final CloseableStack parts = new CloseableStack();
 
     private final HeadManager heads;
+    private final UnavailableListeners unavailable;
 
     private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
 
@@ -115,6 +117,7 @@ public final class ServerNode implements StartedNode {
 
     private ServerNode(NodeConfig config) {
         heads = new HeadManager(config);
+        unavailable = new UnavailableListeners(heads::endpoints);
     }
 
     /// Starts a node and returns when it serves clients.
@@ -233,6 +236,8 @@ public final class ServerNode implements StartedNode {
                         "Corrupt messages keep a raft group from being copied to another node",
                         "Start the group's other replicas, delete the messages, or run 'mainstay cluster accept-damage GROUP'.",
                         core.groups().segments()::blockedTransfers);
+        core.services().register(UnavailableListeners.class, unavailable);
+        unavailable.registerCheck(core.services().get(HealthChecks.class));
         PendingPartsCheck.register(
                 core.services().get(HealthChecks.class), core.cluster(), core.groups().meta());
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
@@ -552,6 +557,13 @@ public final class ServerNode implements StartedNode {
     @Override
     public Map<String, String> addresses() {
         return heads.addresses();
+    }
+
+    @Override
+    public List<String> listenerFailures() {
+        return unavailable.current().stream()
+                .map(failure -> String.valueOf(failure.getMessage()))
+                .toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -9,6 +10,11 @@ public interface StartedNode extends AutoCloseable {
 
     /// Returns the URL of every listener by name (`http`, `eureka`), in display order.
     Map<String, String> addresses();
+
+    /// Returns a user-facing message for each listener that could not open its port.
+    default List<String> listenerFailures() {
+        return List.of();
+    }
 
     /// Completes with a user-facing reason when the node can no longer serve clients. The caller
     /// must then close it.

@@ -70,18 +70,23 @@ class HeadDescriptionTest {
 
     /// Configures every head, on free loopback ports.
     private NodeConfig config(Map<String, String> more) throws ConfigException {
+        Map<String, String> flags = flags(MODULES);
+        flags.putAll(more);
+        return ConfigLoader.load(SettingsCatalog.of(MODULES), null, flags, Map.of());
+    }
+
+    private Map<String, String> flags(ServerModules modules) {
         Map<String, String> flags = new HashMap<>();
         flags.put("data.dir", directory.toString());
         flags.put("journal.segment-bytes", "16MiB");
         flags.put("peer.port", "0");
-        for (HeadFactory head : MODULES.heads()) {
+        for (HeadFactory head : modules.heads()) {
             flags.put(head.name() + ".enabled", "true");
             for (HeadPort port : head.ports()) {
                 flags.put(port.portKey(), "0");
             }
         }
-        flags.putAll(more);
-        return ConfigLoader.load(SettingsCatalog.of(MODULES), null, flags, Map.of());
+        return flags;
     }
 
     private Socket connect(String url, String firstBytes) throws IOException {
@@ -113,13 +118,13 @@ class HeadDescriptionTest {
         return output.toString();
     }
 
-    private static void awaitClients(ServerNode node, List<String> expected)
+    private static void awaitOutput(ServerNode node, String command, List<String> expected)
             throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        String shown = cli(node, "access show");
+        String shown = cli(node, command);
         while (!expected.stream().allMatch(shown::contains) && deadline - System.nanoTime() > 0) {
             Thread.sleep(50);
-            shown = cli(node, "access show");
+            shown = cli(node, command);
         }
         assertThat(shown).contains(expected);
     }
@@ -140,7 +145,7 @@ class HeadDescriptionTest {
             connect(node.addresses().get("amqp"), AMQP10_SASL_HEADER);
             Socket redis = connect(node.addresses().get("redis"), "CLIENT SETNAME cart\r\n");
             assertThat(redis.getInputStream().readNBytes(5)).asString().isEqualTo("+OK\r\n");
-            awaitClients(node, expected);
+            awaitOutput(node, "access show", expected);
 
             String output = cli(node, "user create root");
 
@@ -167,7 +172,7 @@ class HeadDescriptionTest {
         NodeConfig config = config(Map.of());
         try (ServerNode node = ServerNode.start(config)) {
             StringWriter banner = new StringWriter();
-            StartCommand.printBanner(new PrintWriter(banner), node.addresses(), config);
+            StartCommand.printBanner(new PrintWriter(banner), node, config);
 
             assertThat(banner.toString())
                     .containsPattern("probe +" + node.addresses().get("probe"));
@@ -215,5 +220,58 @@ class HeadDescriptionTest {
                 .extracting(HeadFactory::name)
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(AuthPort.values()).map(AuthPort::externalName).toList());
+    }
+
+    @Test
+    void doctorWithoutADataDirectoryRecognizesThePortsOfTheRunningNode() throws Exception {
+        try (ServerNode node = ServerNode.start(config(Map.of()))) {
+            Map<String, String> ports = new HashMap<>();
+            for (String id : List.of("http", "redis")) {
+                ports.put(id + ".port", "" + URI.create(node.addresses().get(id)).getPort());
+            }
+            assertThat(portFindings(ports)).containsExactly("port-http OK", "port-redis OK");
+
+            cli(node, "user create root");
+            assertThat(portFindings(ports)).containsExactly("ports WARN");
+
+            ports.put("data.dir", directory.resolve("second").toString());
+            assertThat(portFindings(ports)).containsExactly("port-http WARN", "port-redis WARN");
+        }
+    }
+
+    private static List<String> portFindings(Map<String, String> flags) throws ConfigException {
+        return ConfigChecks.checkAll(ConfigLoader.load(null, flags, Map.of()), Instant.now())
+                .stream()
+                .filter(finding -> finding.id().matches("ports|port-http|port-redis"))
+                .map(finding -> finding.id() + " " + finding.level())
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void listenerThatCannotOpenIsNamedInTheBannerAndTheStatus() throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int taken = other.getLocalPort();
+            Map<String, String> flags = flags(ServerModules.MAINSTAY);
+            NodeConfig config =
+                    ConfigLoader.load(
+                            SettingsCatalog.of(
+                                    ServerModules.MAINSTAY
+                                            .with(ExampleDomain::new)
+                                            .with(new ExampleHead(taken))),
+                            null,
+                            flags,
+                            Map.of());
+            try (ServerNode node = ServerNode.start(config)) {
+                StringWriter banner = new StringWriter();
+                StartCommand.printBanner(new PrintWriter(banner), node, config);
+
+                assertThat(banner.toString()).containsPattern("WARNING: .*probe.*:" + taken);
+                awaitOutput(
+                        node,
+                        "status",
+                        List.of("listener-unavailable", "probe (port " + taken + ")"));
+            }
+        }
     }
 }

@@ -53,7 +53,7 @@ class NodeRunnerTest {
                                 null, Map.of("data.dir", directory.toString()), Map.of()));
         Path ready = directory.resolve("ready.json");
 
-        assertThat(running.start(ready)).containsEntry("http", "http://node:1");
+        assertThat(running.start(ready).addresses()).containsEntry("http", "http://node:1");
         assertThat(Files.readString(ready)).contains("http://node:1").doesNotContain("kafka");
 
         node.watcher.accept(Map.of("http", "http://node:1", "kafka", "kafka://node:2"));

@@ -27,11 +27,19 @@ import java.util.List;
 /// heads refers to it.
 public final class ExampleHead implements HeadFactory {
 
-    private static final HeadPort PORT = new HeadPort("probe", 4711, "greetings");
+    private final HeadPort port;
+
+    public ExampleHead() {
+        this(4711);
+    }
+
+    public ExampleHead(int defaultPort) {
+        port = new HeadPort("probe", defaultPort, "greetings");
+    }
 
     @Override
     public List<HeadPort> ports() {
-        return List.of(PORT);
+        return List.of(port);
     }
 
     @Override
@@ -64,7 +72,7 @@ public final class ExampleHead implements HeadFactory {
         try {
             endpoint =
                     server.listen(
-                            TcpPort.of(context, PORT, "probe"),
+                            TcpPort.of(context, port, "probe"),
                             () -> new Connection(greeting, visits));
         } catch (IOException taken) {
             server.close();

@@ -64,6 +64,11 @@ public record HeadContext(
         return services.get(TimerService.class);
     }
 
+    /// Reports that the node continues without a listener.
+    public void reportUnavailable(PortUnavailableException failure) {
+        services.get(UnavailableListeners.class).report(failure);
+    }
+
     /// Returns the counters of a protocol, for its server.
     public ProtocolTraffic traffic(String protocol) {
         return services.get(TrafficMonitor.class).protocol(protocol);

@@ -48,6 +48,15 @@ public final class PortUnavailableException extends IOException {
         return this;
     }
 
+    /// Returns the [Endpoint#id] of the listener.
+    public String listener() {
+        return head;
+    }
+
+    public int port() {
+        return port;
+    }
+
     private static String message(String head, String address, String owner, Throwable cause) {
         if (!isAddressInUse(cause)) {
             return "The %s listener cannot bind to %s: %s."

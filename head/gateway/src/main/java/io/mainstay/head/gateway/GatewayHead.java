@@ -230,7 +230,7 @@ final class GatewayHead implements Head {
             }
             preconnect();
         } catch (PortUnavailableException e) {
-            LOG.error("Gateway has routes but cannot open its port: {}", e.getMessage());
+            context.reportUnavailable(e);
         }
     }
 

@@ -13,9 +13,6 @@ import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +21,6 @@ import java.util.function.Function;
 
 /// Opens the ports of a messaging protocol. The broker that the node replaces may still hold them, so a conflict on a port that is not configured only leaves that port closed.
 public abstract class MessagingHeadFactory implements HeadFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(MessagingHeadFactory.class);
 
     /// The switch of the first port applies to all.
     @Override
@@ -73,7 +69,7 @@ public abstract class MessagingHeadFactory implements HeadFactory {
                     server.close();
                     throw unavailable;
                 }
-                LOG.warn("{} The node continues without this listener.", unavailable.getMessage());
+                context.reportUnavailable(unavailable);
             }
         }
         return new Running(server, List.copyOf(endpoints));

@@ -20,9 +20,6 @@ import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.TimerService;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Declares the ports and settings of the Redis protocol server, and starts it.
 public final class RedisHeadFactory implements HeadFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(RedisHeadFactory.class);
 
     static final HeadPort PORT =
             new HeadPort("redis", 6379, "Redis protocol", HeadPort.Encryption.OPTIONAL);
@@ -207,7 +203,7 @@ public final class RedisHeadFactory implements HeadFactory {
             if (SENTINEL_PORT.isConfigured(values)) {
                 throw inUse;
             }
-            LOG.warn("{} The node continues without this listener.", inUse.getMessage());
+            context.reportUnavailable(inUse);
         }
         if (advertised != null) {
             // An advertised port stands for both, since the Redis port also answers SENTINEL.

@@ -13,9 +13,6 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.rocketmq.broker.Broker;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +35,6 @@ public final class RemotingServer implements Head {
                     "RocketMQ broker's VIP channel",
                     HeadPort.Encryption.OPTIONAL);
 
-    private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
     private static final String PROTOCOL = "rocketmq";
 
     /// Clients send a heartbeat or a route request every 30 s.
@@ -92,7 +88,7 @@ public final class RemotingServer implements Head {
             if (VIP.isConfigured(context.settings())) {
                 throw inUse;
             }
-            LOG.warn("{} The node continues without this listener.", inUse.getMessage());
+            context.reportUnavailable(inUse);
         }
     }
 
