@@ -27,7 +27,7 @@ import java.util.List;
 /// Fuzzes the input that follows the handshake. For any bytes, the server must respond or close
 /// with a client error code, and must never throw an internal exception.
 ///
-/// The entry point has the signature that Jazzer and other fuzzers expect; `docs/reference/protocols/amqp.md`
+/// The entry point has the signature that Jazzer and other fuzzers expect; `docs/internals/protocol-testing.md`
 /// explains how to run one. The first byte selects the encoding of the rest. If it is even, the
 /// bytes are sent unchanged. If it is odd, they are wrapped in valid framing, so that the fuzzer
 /// reaches the payloads: one byte for the type, one for the channel, two for the length, then the
