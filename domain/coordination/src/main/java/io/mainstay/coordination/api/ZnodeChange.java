@@ -1,8 +1,10 @@
 package io.mainstay.coordination.api;
 
 import io.mainstay.common.codec.Biased;
+import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
 import io.mainstay.coordination.tree.Acl;
+import io.mainstay.kernel.group.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,4 +35,10 @@ public sealed interface ZnodeChange {
     /// Changes nothing, and fails if the znode has a different version.
     @Tag(5)
     record CheckVersion(String path, @Biased(1) int version) implements ZnodeChange {}
+
+    /// Changes nothing, and fails like [CheckVersion] if the znode was created at another zxid. A version
+    /// cannot show that, because it starts at 0 again.
+    @Tag(6)
+    @Since(FormatLevel.V0_4)
+    record CheckCreation(String path, long czxid) implements ZnodeChange {}
 }

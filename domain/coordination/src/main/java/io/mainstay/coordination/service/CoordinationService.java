@@ -401,6 +401,11 @@ public final class CoordinationService implements Coordination {
     }
 
     @Override
+    public boolean canCheckCreation() {
+        return writes.canCheckCreation();
+    }
+
+    @Override
     public void write(
             long session,
             int generation,

@@ -40,7 +40,10 @@ public final class TreeMemoryLimit {
                                 growthOfData(tree.find(set.path()), set.data());
                         case ZnodeChange.SetAcl set ->
                                 growthOfAcl(tree.find(set.path()), set.acl());
-                        case ZnodeChange.Delete _, ZnodeChange.CheckVersion _ -> 0;
+                        case ZnodeChange.Delete _,
+                                ZnodeChange.CheckVersion _,
+                                ZnodeChange.CheckCreation _ ->
+                                0;
                     };
         }
         return bytes;

@@ -17,6 +17,7 @@ import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -97,6 +98,10 @@ final class ZnodeWriteService {
     /// Leaves a margin, since a command is somewhat larger than its request.
     private static boolean isLarge(int bytes) {
         return bytes > CommandBatcher.MAX_SMALL_COMMAND_BYTES - (32 << 10);
+    }
+
+    boolean canCheckCreation() {
+        return group.acceptsFormatLevel(FormatLevel.V0_4);
     }
 
     private ZnodeTree tree() {
@@ -218,7 +223,8 @@ final class ZnodeWriteService {
 
     private static boolean freesSpace(List<ZnodeChange> changes) {
         for (ZnodeChange change : changes) {
-            if (!(change instanceof ZnodeChange.Delete)) {
+            if (!(change instanceof ZnodeChange.Delete
+                    || change instanceof ZnodeChange.CheckCreation)) {
                 return false;
             }
         }

@@ -3,6 +3,7 @@ package io.mainstay.coordination.state;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChange.CheckCreation;
 import io.mainstay.coordination.api.ZnodeChange.CheckVersion;
 import io.mainstay.coordination.api.ZnodeChange.Create;
 import io.mainstay.coordination.api.ZnodeChange.Delete;
@@ -48,6 +49,7 @@ final class ZnodeWriteProcessor {
             case SetData set -> setData(set);
             case SetAcl set -> setAcl(set);
             case CheckVersion check -> check(check);
+            case CheckCreation check -> checkCreation(check);
         };
     }
 
@@ -206,6 +208,15 @@ final class ZnodeWriteProcessor {
         return check.version() != ANY_VERSION && check.version() != node.version()
                 ? failed(CoordinationError.BAD_VERSION)
                 : new ZnodeChangeResult.Checked();
+    }
+
+    private ZnodeChangeResult checkCreation(CheckCreation check) {
+        ZnodeChangeResult readable = check(new CheckVersion(check.path(), ANY_VERSION));
+        return readable instanceof ZnodeChangeResult.Checked
+                        && edit.find(check.path()) instanceof Znode node
+                        && node.czxid() != check.czxid()
+                ? failed(CoordinationError.BAD_VERSION)
+                : readable;
     }
 
     private @Nullable Failed checkAccess(String path, @Nullable Znode node, int permission) {

@@ -101,6 +101,19 @@ class CoordinationMachineTest {
     }
 
     @Test
+    void creationCheckFailsForRecreatedZnode() {
+        ZnodeChange create = MachineTestSession.create("/a", CreateMode.PERSISTENT, "");
+        ZnodeChange check = new ZnodeChange.CheckCreation("/a", ann.write(create).zxid());
+        ZnodeChange delete = new ZnodeChange.Delete("/a", 0);
+        ann.write(check, delete);
+        assertFailed(ann.writeOne(check), CoordinationError.NO_NODE);
+
+        ann.write(create);
+        assertFailed(ann.write(check, delete).results().getFirst(), CoordinationError.BAD_VERSION);
+        assertFailed(ann.writeOne(create), CoordinationError.NODE_EXISTS);
+    }
+
+    @Test
     void multiIsAtomic() {
         long before = ann.write(MachineTestSession.create("/a", CreateMode.PERSISTENT, "")).zxid();
         WriteOutcome none =

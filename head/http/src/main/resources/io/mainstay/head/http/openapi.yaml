@@ -4154,6 +4154,7 @@ paths:
                 text: { type: string }
                 base64: { type: string, description: Binary data. }
                 version: { type: integer, description: "The expected version of an existing znode, or -1 to update any version or create it.", default: -1 }
+                czxid: { type: integer, format: int64, default: -1, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it." }
                 parents: { type: boolean, description: Creates missing parent znodes., default: false }
                 access: { type: array, items: { type: object }, description: "The ACL, in the format in which a znode is returned. Default: open to all." }
       responses:
@@ -4172,6 +4173,7 @@ paths:
       summary: Deletes a znode. Requires the OPERATOR role.
       parameters:
         - { name: version, in: query, description: "The expected version of the znode itself, or -1 for any version.", schema: { type: integer, minimum: -1, default: -1 } }
+        - { name: czxid, in: query, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it.", schema: { type: integer, format: int64, default: -1 } }
         - { name: all, in: query, description: "Also deletes all descendants, atomically.", schema: { type: boolean, default: false } }
       responses:
         "200":

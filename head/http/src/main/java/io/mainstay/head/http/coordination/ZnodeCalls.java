@@ -37,8 +37,11 @@ final class ZnodeCalls {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 10_000;
+    private static final long ANY_CZXID = -1;
     private static final int MAX_ACL_ENTRIES = 1_000;
     private static final List<Acl> OPEN_ACL = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
+    private static final ZnodeChangeResult BAD_VERSION =
+            new ZnodeChangeResult.Failed(CoordinationError.BAD_VERSION);
 
     /// The heap that a recursive delete needs per znode, in addition to two copies of its path.
     private static final int DELETION_BYTES = 200;
@@ -148,13 +151,15 @@ final class ZnodeCalls {
                 body -> {
                     byte[] data = parseData(body, coordination);
                     int version = body.intValue("version", -1, Integer.MAX_VALUE, -1);
+                    long czxid = body.longValue("czxid", ANY_CZXID, Long.MAX_VALUE, ANY_CZXID);
                     boolean createParents = body.booleanValue("parents", false);
                     List<Acl> acl = access(body);
                     body.rejectUnknownFields();
                     Znode existing = coordination.tree().find(path);
                     List<ZnodeChange> changes = new ArrayList<>();
                     // With a version, a znode that was deleted meanwhile must not be created again.
-                    if ((existing != null || version >= 0) && !request.isCreateOnly()) {
+                    if ((existing != null || version >= 0 || czxid != ANY_CZXID)
+                            && !request.isCreateOnly()) {
                         changes.add(new ZnodeChange.SetData(path, data, version));
                         if (!acl.isEmpty()) {
                             changes.add(new ZnodeChange.SetAcl(path, acl, -1));
@@ -171,7 +176,7 @@ final class ZnodeCalls {
                                         CreateMode.PERSISTENT,
                                         0));
                     }
-                    write(request, coordination, path, changes);
+                    writeIfCreatedAt(request, coordination, path, czxid, changes);
                 });
     }
 
@@ -255,7 +260,36 @@ final class ZnodeCalls {
         if (changes.isEmpty()) {
             changes.add(new ZnodeChange.Delete(path, version));
         }
+        writeIfCreatedAt(
+                request,
+                coordination,
+                path,
+                LockAndCounterCalls.queryLong(request, "czxid", ANY_CZXID),
+                changes);
+    }
+
+    private static void writeIfCreatedAt(
+            AdminRequest request,
+            Coordination coordination,
+            String path,
+            long czxid,
+            List<ZnodeChange> changes) {
+        if (czxid != ANY_CZXID) {
+            if (coordination.canCheckCreation()) {
+                changes.addFirst(new ZnodeChange.CheckCreation(path, czxid));
+            } else if (coordination.tree().find(path) instanceof Znode node
+                    && node.czxid() != czxid) {
+                // Nodes of the previous release cannot apply the check, so a read stands in for it.
+                respondRecreated(request, path);
+                return;
+            }
+        }
         write(request, coordination, path, changes);
+    }
+
+    private static void respondRecreated(AdminRequest request, String path) {
+        request.respondError(
+                409, "RECREATED", path + " was deleted and created again since it was read", "");
     }
 
     private static void write(
@@ -263,6 +297,8 @@ final class ZnodeCalls {
             Coordination coordination,
             String path,
             List<ZnodeChange> changes) {
+        boolean checksCreation = changes.getFirst() instanceof ZnodeChange.CheckCreation;
+        int count = changes.size() - (checksCreation ? 1 : 0);
         coordination.write(
                 0,
                 0,
@@ -272,11 +308,16 @@ final class ZnodeCalls {
                         outcome -> {
                             AdminAuditLog.log(
                                     request.principal(),
-                                    "%d changes at znode %s".formatted(changes.size(), path)
+                                    "%d changes at znode %s".formatted(count, path)
                                             + AdminAuditLog.namespaceSuffix(
                                                     coordination.namespace()),
                                     firstError(outcome) == null ? "done" : "rejected");
-                            respond(request, coordination, path, outcome);
+                            if (checksCreation
+                                    && outcome.results().getFirst().equals(BAD_VERSION)) {
+                                respondRecreated(request, path);
+                            } else {
+                                respond(request, coordination, path, count, outcome);
+                            }
                         }));
     }
 
@@ -291,10 +332,14 @@ final class ZnodeCalls {
     }
 
     private static void respond(
-            AdminRequest request, Coordination coordination, String path, WriteOutcome outcome) {
+            AdminRequest request,
+            Coordination coordination,
+            String path,
+            int count,
+            WriteOutcome outcome) {
         CoordinationError error = firstError(outcome);
         if (error == null) {
-            request.respond(200, new ChangedZnodesJson(path, outcome.results().size()));
+            request.respond(200, new ChangedZnodesJson(path, count));
             return;
         }
         switch (error) {
