@@ -200,6 +200,13 @@ public final class ConfigurationDomain implements Domain {
     }
 
     @Override
+    public Map<String, Object> overview() {
+        return Map.of(
+                "documents",
+                machine.view().counts().values().stream().mapToLong(Integer::longValue).sum());
+    }
+
+    @Override
     public void registerMetrics(MetricRegistry meters) {
         service().monitor().registerMetrics(meters);
     }

@@ -21,6 +21,7 @@ import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.api.KeyspaceService;
+import io.mainstay.keyspace.api.KeyspaceStats;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.placement.GroupUsage;
 import io.mainstay.keyspace.placement.KeyGroups;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -79,6 +81,18 @@ public final class KeyspaceDomain implements Domain {
     @Override
     public String name() {
         return "keyspace";
+    }
+
+    @Override
+    public Map<String, Object> overview() {
+        KeyspaceServer server = started;
+        List<KeyspaceStats.DatabaseStats> databases =
+                server == null ? List.of() : server.localStats().databases();
+        return Map.of(
+                "keys",
+                databases.stream().mapToLong(KeyspaceStats.DatabaseStats::keys).sum(),
+                "bytes",
+                databases.stream().mapToLong(KeyspaceStats.DatabaseStats::bytes).sum());
     }
 
     @Override

@@ -5414,6 +5414,19 @@ components:
         dataBytes: { type: integer }
         sessions: { type: integer }
         watches: { type: integer }
+    KeyspaceStats:
+      description: The Redis keys of all namespaces. Those on other nodes may lag.
+      type: object
+      required: [keys, bytes]
+      properties:
+        keys: { type: integer }
+        bytes: { type: integer }
+    ConfigurationStats:
+      description: The documents of all namespaces.
+      type: object
+      required: [documents]
+      properties:
+        documents: { type: integer }
     GatewayStats:
       description: The totals of this node's gateway.
       type: object
@@ -5446,6 +5459,8 @@ components:
             log: { $ref: "#/components/schemas/TopicStats" }
             coordination: { $ref: "#/components/schemas/CoordinationStats" }
             gateway: { $ref: "#/components/schemas/GatewayStats" }
+            keyspace: { $ref: "#/components/schemas/KeyspaceStats" }
+            configuration: { $ref: "#/components/schemas/ConfigurationStats" }
             transactions: { $ref: "#/components/schemas/TransactionStats" }
     Session:
       description: The identity of the caller.
