@@ -261,6 +261,21 @@ final class AccessProbes {
                 admin("list Redis keys", "GET", "/redis/databases/0/keys", ""),
                 admin("import Redis keys", "POST", "/redis/databases/0/import", "{'commands':[]}"),
                 admin(
+                        "edit a Redis key",
+                        "POST",
+                        "/redis/databases/0/key?name=edited",
+                        "{'operation':'create','type':'string','value':'v','ttlMs':1}"),
+                admin(
+                        "run a Redis command that reads",
+                        "POST",
+                        "/redis/databases/0/command",
+                        "{'arguments':['GET','edited']}"),
+                admin(
+                        "run a Redis command that writes",
+                        "POST",
+                        "/redis/databases/0/command",
+                        "{'arguments':['DEL','edited']}"),
+                admin(
                         "set an eviction policy",
                         "PUT",
                         "/redis/databases/0",

@@ -2024,6 +2024,47 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [redis]
+      operationId: editRedisKey
+      summary: Creates a key, or changes one element or the TTL unless it was changed meanwhile. Requires the OPERATOR or SERVICE role.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/RedisEdit" } } }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}/command:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+    post:
+      tags: [redis]
+      operationId: runRedisCommand
+      summary: Runs one command that neither blocks nor needs a connection. Requires the VIEWER or SERVICE role, and for writes and EVAL the OPERATOR or SERVICE role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [arguments]
+              properties:
+                arguments: { type: array, items: { type: string }, description: 'The command and its arguments, in which `\xNN` stands for one byte. The body may have 256 KiB.' }
+      responses:
+        "200":
+          description: The reply, which may be an error.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisReply" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/redis/databases/{database}/import:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -7206,6 +7247,7 @@ components:
         name: { type: string, description: "Truncated after 4 KiB." }
         type: { type: string, enum: [string, hash, list, set, zset, stream] }
         ttlMs: { type: integer, description: "Absent if the key does not expire." }
+        expiresAtMs: { type: integer, description: "The end of the TTL, by the clock of the cluster." }
         bytes: { type: integer }
     RedisKeys:
       description: One step of a scan.
@@ -7214,6 +7256,27 @@ components:
       properties:
         items: { type: array, items: { $ref: "#/components/schemas/RedisKey" } }
         cursor: { type: string, description: "Absent on the last page." }
+    RedisEdit:
+      description: 'One change of a key, of at most 1 MiB. In labels and values, `\xNN` stands for one byte. A field that the change does not use is rejected.'
+      type: object
+      required: [operation, type]
+      properties:
+        operation: { type: string, enum: [create, add, replace, remove, expire], description: "`add`, `replace` and `remove` change one element and keep the TTL. `add` appends to a list or a stream. A string has no `add` or `remove`, and a stream no `replace`." }
+        type: { type: string, enum: [string, hash, list, set, zset, stream] }
+        label: { type: string, description: "The new field of a hash or a stream entry, or the new score." }
+        value: { type: string, description: The new value or member. }
+        oldLabel: { type: string, description: "For `replace` and `remove`: the field, index, score or entry id as it was read." }
+        oldValue: { type: string, description: "For `replace` and `remove`, except in a stream: the whole value as it was read." }
+        ttlMs: { type: integer, minimum: 1, maximum: 3153600000000, description: "For `create` and `expire`. Without it, the key does not expire." }
+        oldExpiresAtMs: { type: integer, description: "For `expire`: the key's `expiresAtMs` as it was read, if it had one." }
+    RedisReply:
+      description: The reply to a command.
+      type: object
+      required: [text, error, truncated]
+      properties:
+        text: { type: string, description: In the layout of redis-cli. }
+        error: { type: boolean }
+        truncated: { type: boolean, description: A reply is truncated after about 64 KiB. }
     RedisElement:
       description: A string, or an element of a collection.
       type: object

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.redis;
 
+import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.EmptyJson;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 /// An authorized request about one database. Runs commands, and maps their errors to responses.
 record KeyspaceAdminCall(
         AdminRequest request, KeyspaceService keyspace, String namespace, int database) {
+
+    private static final int MAX_AUDITED_KEY_BYTES = 200;
 
     static KeyspaceAdminCall of(AdminRequest request, KeyspaceService keyspace)
             throws BadRequestException {
@@ -72,11 +75,38 @@ record KeyspaceAdminCall(
         execute(List.<byte[][]>of(command), replies -> then.accept(replies.getFirst()));
     }
 
-    /// Responds when a change has completed.
-    void respondAfter(CompletableFuture<Reply> change) {
+    /// Runs a command, and calls `then` on the event loop with its reply, which may be an error.
+    void executeUnchecked(byte[][] command, Consumer<Reply> then) {
+        Consumer<Runnable> loop = request.onLoop(Runnable::run);
+        request.whenDone(
+                keyspace.execute(namespace, database, List.<byte[][]>of(command), loop::accept),
+                reply ->
+                        then.accept(
+                                reply instanceof Reply.Failure ? reply : items(reply).getFirst()));
+    }
+
+    /// Names a key for the audit log.
+    String describe(byte[] key) {
+        return "'%s' of database %d"
+                .formatted(RedisText.encode(key, MAX_AUDITED_KEY_BYTES), database);
+    }
+
+    /// Writes a change to the audit log. Omits the text of an error, which may quote a value.
+    void audit(String action, Reply reply) {
+        String outcome = "Done";
+        if (reply instanceof Reply.Failure(String message)) {
+            outcome = message.startsWith("UNKNOWN") ? "Unknown" : "Rejected";
+        }
+        AdminAuditLog.log(
+                request.principal(), action + AdminAuditLog.namespaceSuffix(namespace), outcome);
+    }
+
+    /// Audits a change and responds when it has completed.
+    void respondAfter(String action, CompletableFuture<Reply> change) {
         request.whenDone(
                 change,
                 reply -> {
+                    audit(action, reply);
                     if (requireSuccess(reply)) {
                         request.respond(200, new EmptyJson());
                     }
@@ -91,6 +121,9 @@ record KeyspaceAdminCall(
         switch (message.split(" ", 2)[0]) {
             case "ERR" ->
                     request.respondError(400, "invalid", message.substring("ERR ".length()), "");
+            case "CONFLICT" ->
+                    request.respondError(
+                            409, "conflict", message.substring("CONFLICT ".length()), "");
             case "WRONGTYPE", "CROSSSLOT", "BUSYGROUP", "NOGROUP" ->
                     request.respondError(409, "conflict", message, "");
             case "OOM", "EXECABORT" ->

@@ -23,7 +23,7 @@ final class RedisKeyCalls {
 
     private static final int DEFAULT_COUNT = 100;
     private static final int MAX_COUNT = 1_000;
-    private static final int COMMANDS_PER_KEY = 3;
+    private static final int COMMANDS_PER_KEY = 4;
     private static final int MAX_NAME_BYTES = 4 << 10;
 
     private RedisKeyCalls() {}
@@ -81,9 +81,14 @@ final class RedisKeyCalls {
     }
 
     static void delete(KeyspaceAdminCall call) throws BadRequestException {
-        call.executeOne(
-                command("DEL", key(call.request())),
+        byte[] key = key(call.request());
+        call.executeUnchecked(
+                command("DEL", key),
                 deleted -> {
+                    call.audit("deletion of Redis key " + call.describe(key), deleted);
+                    if (!call.requireSuccess(deleted)) {
+                        return;
+                    }
                     if (integer(deleted) == 0) {
                         respondNotFound(call);
                     } else {
@@ -106,7 +111,8 @@ final class RedisKeyCalls {
                     commands,
                     command("TYPE", key),
                     command("PTTL", key),
-                    command("MEMORY", "USAGE", key));
+                    command("MEMORY", "USAGE", key),
+                    command("PEXPIRETIME", key));
         }
         call.execute(
                 commands,
@@ -121,6 +127,7 @@ final class RedisKeyCalls {
                                             name(keys.get(i / COMMANDS_PER_KEY)),
                                             type,
                                             ttlMs < 0 ? null : ttlMs,
+                                            ttlMs < 0 ? null : integer(replies.get(i + 3)),
                                             integer(replies.get(i + 2))));
                         }
                     }
@@ -132,7 +139,7 @@ final class RedisKeyCalls {
         return RedisText.encode(key, MAX_NAME_BYTES) + (key.length > MAX_NAME_BYTES ? "…" : "");
     }
 
-    private static byte[] key(AdminRequest request) throws BadRequestException {
+    static byte[] key(AdminRequest request) throws BadRequestException {
         String name = request.query("name", "");
         // The empty string is a valid key.
         if (!request.http().params().contains("name")) {

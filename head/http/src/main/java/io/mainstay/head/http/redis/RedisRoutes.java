@@ -5,6 +5,7 @@ import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.EmptyJson;
@@ -93,10 +94,26 @@ public final class RedisRoutes {
                         RedisKeyCalls::delete),
                 route(
                         HttpMethod.POST,
+                        DATABASE + "/key",
+                        Action.WRITE,
+                        EmptyJson.class,
+                        RedisEditCall::run),
+                route(
+                        HttpMethod.POST,
+                        DATABASE + "/command",
+                        Action.READ,
+                        RedisReplyJson.class,
+                        RedisCommandCall::run),
+                route(
+                        HttpMethod.POST,
                         DATABASE + "/import",
                         Action.WRITE,
                         RedisImportJson.class,
                         RedisImportCall::run));
+    }
+
+    static Resource keysOf(AdminRequest request) throws BadRequestException {
+        return new Resource(ResourceType.KEY, request.namespace(), "");
     }
 
     private AdminRoute route(
@@ -108,8 +125,7 @@ public final class RedisRoutes {
         return new AdminRoute(
                 method,
                 "/api/v1/redis" + path,
-                new AdminPermission(
-                        action, request -> new Resource(ResourceType.KEY, request.namespace(), "")),
+                new AdminPermission(action, RedisRoutes::keysOf),
                 ResponseType.of(response),
                 request -> {
                     if (keyspace == null) {

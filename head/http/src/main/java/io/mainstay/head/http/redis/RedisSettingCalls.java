@@ -68,7 +68,9 @@ final class RedisSettingCalls {
                                 "maxBytes is missing",
                                 "a number of bytes, or 0 for automatic");
                     }
-                    call.respondAfter(call.keyspace().setMemoryLimit(bytes));
+                    call.respondAfter(
+                            "Redis memory limit of " + bytes + " bytes",
+                            call.keyspace().setMemoryLimit(bytes));
                 });
     }
 
@@ -82,6 +84,8 @@ final class RedisSettingCalls {
                         body -> {
                             EvictionPolicy policy = parsePolicy(body.eviction());
                             call.respondAfter(
+                                    "eviction policy %s of Redis database %d"
+                                            .formatted(policy.externalName(), call.database()),
                                     call.keyspace()
                                             .setEvictionPolicy(
                                                     call.namespace(), call.database(), policy));

@@ -45,6 +45,7 @@ final class RedisShardCalls {
                 ShardsBody.class,
                 body ->
                         call.respondAfter(
+                                "change to " + body.count() + " Redis shards",
                                 call.keyspace().setShards(call.namespace(), body.count())));
     }
 }
