@@ -5852,13 +5852,22 @@ components:
     Service:
       description: A registered service.
       type: object
-      required: [namespace, service, revision, instances, up]
+      required: [namespace, service, revision, instances, up, nacosNames]
       properties:
         namespace: { type: string }
         service: { type: string }
         revision: { type: integer }
         instances: { type: integer }
         up: { type: integer }
+        nacosNames: { type: array, items: { type: string }, description: "Each `GROUP@@name` under which Nacos clients registered it, in their spelling." }
+    NacosInstance:
+      description: The properties of an instance that a Nacos client registered.
+      type: object
+      required: [service, cluster, weight]
+      properties:
+        service: { type: string, description: "`GROUP@@name`, in the client's spelling." }
+        cluster: { type: string }
+        weight: { type: number, description: "The effective weight on the scale of Nacos, whose 1 is the registry's 100." }
     Instance:
       description: A registered instance of a service.
       type: object
@@ -5877,6 +5886,7 @@ components:
         zone: { type: string }
         weight: { type: integer, description: "The effective weight: the override if there is one, otherwise the registered weight." }
         ownWeight: { type: integer, description: The weight that the instance registered with. }
+        nacos: { $ref: "#/components/schemas/NacosInstance" }
         metadata: { $ref: "#/components/schemas/Texts" }
         leaseIntervalMs: { type: integer }
         leaseDurationMs: { type: integer }

@@ -22,9 +22,12 @@ import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceSummary;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -196,12 +199,24 @@ final class RegistryCalls {
         ListPager.of(NamespaceJson.class, NamespaceJson::namespace).respond(request, items);
     }
 
+    /// Lists on a worker thread, because finding the Nacos names scans all instances.
     private void listServices(AdminRequest request) throws BadRequestException {
-        List<ServiceJson> items =
-                registry.directory(request.registryNamespace()).services().values().stream()
-                        .map(ServiceJson::of)
-                        .toList();
-        ListPager.of(ServiceJson.class, ServiceJson::service).respond(request, items);
+        String namespace = request.registryNamespace();
+        request.whenDone(
+                Vertx.currentContext()
+                        .executeBlocking(() -> servicesOf(namespace), false)
+                        .toCompletionStage()
+                        .toCompletableFuture(),
+                items ->
+                        ListPager.of(ServiceJson.class, ServiceJson::service)
+                                .respond(request, items));
+    }
+
+    private List<ServiceJson> servicesOf(String namespace) {
+        return registry.summaries(namespace).stream()
+                .sorted(Comparator.comparing(ServiceSummary::name))
+                .map(ServiceJson::of)
+                .toList();
     }
 
     private void showService(AdminRequest request) throws BadRequestException {

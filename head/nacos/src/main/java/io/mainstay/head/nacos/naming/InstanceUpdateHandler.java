@@ -7,6 +7,7 @@ import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.registry.api.InstanceOverrides;
+import io.mainstay.registry.api.NacosAttributes;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryConflict;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -114,7 +115,7 @@ record InstanceUpdateHandler(RegistryService registry, NacosServiceCatalog catal
         if (isSet.test("weight")) {
             overrides =
                     overrides.withWeight(
-                            NacosInstanceMapper.scaleWeight(given.weight()),
+                            NacosAttributes.scaleWeight(given.weight()),
                             Double.toString(given.weight()));
         }
         if (isSet.test("enabled") || isSet.test("enable")) {

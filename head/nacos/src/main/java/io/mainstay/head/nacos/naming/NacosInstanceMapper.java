@@ -2,9 +2,9 @@ package io.mainstay.head.nacos.naming;
 
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.NacosAttributes;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /// Converts between Nacos instances and registry instances. Values without a field in the registry
 /// are stored as attributes.
@@ -36,21 +35,15 @@ public final class NacosInstanceMapper {
     static final String SOURCE = "nacos.source";
 
     private static final String ID = "nacos.instanceId";
-    private static final String WEIGHT = "nacos.weight";
 
     /// Needed because the status of an instance that is both disabled and unhealthy is DOWN.
     private static final String DISABLED = "nacos.disabled";
-
-    private static final String CLUSTER_LABEL = "cluster";
 
     /// The metadata key by which Spring Cloud Alibaba marks an HTTPS port.
     private static final String SECURE = "secure";
 
     /// Nacos's default of `nacos.naming.clean.expired-metadata.expired-time`.
     static final int OVERRIDE_RETENTION_MS = 60_000;
-
-    private static final double WEIGHT_SCALE = 100;
-    private static final Pattern DECIMAL = Pattern.compile("\\d{1,5}\\.\\d{1,20}(E-\\d{1,3})?");
 
     private NacosInstanceMapper() {}
 
@@ -64,14 +57,14 @@ public final class NacosInstanceMapper {
             String source) {
         NacosInstanceAddress address = instance.address();
         InstanceKey key = address.keyIn(service);
-        int weight = scaleWeight(instance.weight());
+        int weight = NacosAttributes.scaleWeight(instance.weight());
         TreeMap<String, String> attributes = new TreeMap<>();
         attributes.put(SERVICE, service.grouped());
         if (!instance.id().isEmpty() && !instance.id().equals(key.instanceId())) {
             attributes.put(ID, instance.id());
         }
-        if (weight / WEIGHT_SCALE != instance.weight()) {
-            attributes.put(WEIGHT, Double.toString(instance.weight()));
+        if (weight / NacosAttributes.WEIGHT_SCALE != instance.weight()) {
+            attributes.put(NacosAttributes.WEIGHT, Double.toString(instance.weight()));
         }
         if (!instance.enabled()) {
             attributes.put(DISABLED, "true");
@@ -93,7 +86,7 @@ public final class NacosInstanceMapper {
                         vip,
                         instance.metadata().getOrDefault("zone", ""),
                         weight,
-                        new TreeMap<>(Map.of(CLUSTER_LABEL, address.cluster())),
+                        new TreeMap<>(Map.of(NacosAttributes.CLUSTER_LABEL, address.cluster())),
                         instance.metadata(),
                         attributes,
                         status(instance.healthy(), instance.enabled()),
@@ -118,11 +111,6 @@ public final class NacosInstanceMapper {
                         ? toNacos(instance).deleteTimeoutMs() - instance.lease().durationMs()
                         : 0;
         return OVERRIDE_RETENTION_MS + Math.max(0, unhealthyMs);
-    }
-
-    /// Converts to the registry's scale. A positive weight stays positive.
-    static int scaleWeight(double weight) {
-        return weight == 0 ? 0 : Math.clamp(Math.round(weight * WEIGHT_SCALE), 1, 10_000);
     }
 
     private static ServiceInstanceStatus status(boolean healthy, boolean enabled) {
@@ -153,7 +141,7 @@ public final class NacosInstanceMapper {
         return new NacosInstance(
                 addressOf(instance),
                 instance.attributes().getOrDefault(ID, instance.key().instanceId()),
-                weightOf(instance),
+                NacosAttributes.weightOf(instance),
                 status == ServiceInstanceStatus.UP
                         || status == ServiceInstanceStatus.OUT_OF_SERVICE,
                 instance.override() == null
@@ -163,27 +151,11 @@ public final class NacosInstanceMapper {
                 metadata);
     }
 
-    /// The admin API can set any attribute, so the exact weight counts only if it fits the scaled one.
-    private static double weightOf(RegisteredInstance instance) {
-        String exact =
-                instance.attributes()
-                        .get(
-                                instance.isWeightOverridden()
-                                        ? InstanceOverrides.EXACT_WEIGHT_ATTRIBUTE
-                                        : WEIGHT);
-        return exact != null
-                        && DECIMAL.matcher(exact).matches()
-                        && scaleWeight(Double.parseDouble(exact)) == instance.weight()
-                ? Double.parseDouble(exact)
-                : instance.weight() / WEIGHT_SCALE;
-    }
-
     static NacosInstanceAddress addressOf(RegisteredInstance instance) {
         return new NacosInstanceAddress(
                 instance.ip().isEmpty() ? instance.host() : instance.ip(),
                 (instance.securePort().enabled() ? instance.securePort() : instance.port())
                         .number(),
-                instance.labels()
-                        .getOrDefault(CLUSTER_LABEL, NacosInstanceAddress.DEFAULT_CLUSTER));
+                NacosAttributes.clusterOf(instance));
     }
 }
