@@ -6284,13 +6284,14 @@ components:
     Topic:
       description: "A topic, with the size of one replica of each partition."
       type: object
-      required: [name, partitions, replicationFactor, records, bytes, unavailablePartitions, groups, lag, lagMs]
+      required: [name, partitions, replicationFactor, replicas, records, bytes, unavailablePartitions, groups, lag, lagMs]
       properties:
         name: { type: string }
         partitions: { type: integer }
         records: { type: integer }
         bytes: { type: integer }
         replicationFactor: { type: integer, description: "1, 3 or 5. A cluster with fewer nodes keeps fewer replicas." }
+        replicas: { type: integer, description: The fewest replicas that a partition has. }
         unavailablePartitions: { type: integer, description: "The partitions that count with their last known size, or not at all." }
         groups: { type: integer, description: "Number of consumer groups with an offset in the topic; -1 while unknown." }
         lag: { type: integer, description: "The highest lag of these groups, in records; -1 while unknown." }

@@ -134,8 +134,10 @@ final class TopicAdminCalls {
                 lags.map(all -> all.getOrDefault(topic.name(), List.of())).orElse(null);
         long records = 0;
         long bytes = 0;
+        int replicas = logs.replication().factor(topic);
         int unavailable = 0;
         for (int i = 0; i < topic.partitions(); i++) {
+            replicas = Math.min(replicas, logs.replication().replicas(topic, i).size());
             PartitionOffsets position = offsets.get(topic.partitionId(i));
             if (position == null) {
                 unavailable++;
@@ -150,6 +152,7 @@ final class TopicAdminCalls {
                 records,
                 bytes,
                 logs.replication().factor(topic),
+                replicas,
                 unavailable,
                 groups == null ? -1 : groups.size(),
                 groups == null ? -1 : GroupLag.max(groups.stream().mapToLong(GroupLag::records)),
