@@ -11,6 +11,7 @@ interface FieldProps {
   placeholder?: string;
   min?: number;
   max?: number;
+  step?: number;
   /** The number of lines. More than one renders a text area. */
   rows?: number;
   /** Suggested values. Other values are accepted too. */
@@ -19,7 +20,7 @@ interface FieldProps {
 }
 
 /** A labelled, uncontrolled input. Its value is read from the form on submit. */
-export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, rows = 1, suggestions, note }: FieldProps) {
+export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, step, rows = 1, suggestions, note }: FieldProps) {
   const common = { name, required, placeholder, spellcheck: false, defaultValue: String(value) } as const;
   return (
     <label>
@@ -33,6 +34,7 @@ export function Field({ label, name, value = "", type = "text", required = false
           {...({ type } as { type: "text" })}
           min={min}
           max={max}
+          step={step}
           autocomplete={type === "password" ? "new-password" : "off"}
           list={suggestions === undefined ? undefined : name + "-offers"}
         />

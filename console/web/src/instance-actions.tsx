@@ -1,11 +1,21 @@
 import { useState } from "preact/hooks";
 import { api, type Instance } from "./api";
 import { Dialog } from "./dialog";
+import { count } from "./format";
 import { Field, textOf } from "./forms";
 import { live } from "./live";
 import { Text } from "./text";
 
 const OUT = "OUT_OF_SERVICE";
+/** The registry's weight for a Nacos weight of 1. */
+export const NACOS_WEIGHT_SCALE = 100;
+const MAX_WEIGHT = 10_000;
+
+/** Returns the weights on the scale of the instance's own protocol. */
+export function weightsOf({ nacos, weight, ownWeight }: Instance) {
+  const scale = nacos ? NACOS_WEIGHT_SCALE : 1;
+  return { scale, weight: nacos?.weight ?? weight, ownWeight: nacos && weight === ownWeight ? nacos.weight : ownWeight / scale };
+}
 
 /** An operator's actions on an instance. */
 export function InstanceActions({ namespace, instance }: { namespace: string; instance: Instance }) {
@@ -14,6 +24,8 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
     return null;
   }
   const close = () => setOpenDialog("");
+  const { scale, ownWeight } = weightsOf(instance);
+  const max = MAX_WEIGHT / scale;
   const id = <Text value={instance.instanceId} />;
   return (
     <>
@@ -69,7 +81,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           close={close}
           run={async (fields) => {
             const weight = textOf(fields, "weight").trim();
-            await (weight === "" ? api.clearWeight(namespace, instance) : api.setWeight(namespace, instance, weight));
+            await (weight === "" ? api.clearWeight(namespace, instance) : api.setWeight(namespace, instance, String(Math.round(Number(weight) * scale))));
           }}
         >
           <p>
@@ -81,9 +93,10 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
             name="weight"
             type="number"
             min={0}
-            max={10_000}
-            value={instance.weight}
-            note={`0 to 10,000. Leave empty to restore the registered weight of ${instance.ownWeight}.`}
+            max={max}
+            step={1 / scale}
+            value={instance.weight / scale}
+            note={`0 to ${count(max)}. Leave empty to restore the registered weight of ${ownWeight}.`}
           />
         </Dialog>
       )}

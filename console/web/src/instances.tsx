@@ -4,10 +4,11 @@ import { INSTANCE_PARAM_PREFIX, useServiceLink } from "./hash-router";
 import { api, type Instance } from "./api";
 import { ago, bytes, count, pluralize, duration, mark, dateTime } from "./format";
 import { usePolled } from "./polling";
-import { InstanceActions } from "./instance-actions";
+import { InstanceActions, NACOS_WEIGHT_SCALE, weightsOf } from "./instance-actions";
 import { live, useLive } from "./live";
 import { SortableHeading, Pager, pageOf, useListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
+import { NacosGroup, spellingOf } from "./service-name";
 import { Status } from "./status";
 import { Text } from "./text";
 
@@ -28,10 +29,13 @@ export function Instances({ namespace, service }: { namespace: string; service: 
     return null;
   }
   const all = notFound ? [] : (instances ?? []);
+  const nacosNames = all.flatMap((each) => each.nacos?.service ?? []);
+  const isNacos = nacosNames.length > 0;
   const page = pageOf(all, list.part, textsOf, {
     id: (each) => each.instanceId,
     status: (each) => each.status,
-    zone: (each) => each.zone,
+    zone: (each) => (isNacos ? (each.nacos?.cluster ?? "") : each.zone),
+    weight: nacosWeightOf,
     beat: (each) => each.lastBeatAgeMs ?? 0,
     lease: (each) => each.leaseLeftMs ?? 0,
   });
@@ -49,7 +53,8 @@ export function Instances({ namespace, service }: { namespace: string; service: 
       </a>
       <div class="title">
         <h2>
-          <Text value={service} />
+          <Text value={spellingOf(service, nacosNames)} />
+          <NacosGroup nacosNames={nacosNames} />
         </h2>
         {!notFound && <p>{pluralize(all.length, "instance")}</p>}
         {(all.length > SEARCH_THRESHOLD || list.part.name !== "") && (
@@ -72,10 +77,9 @@ export function Instances({ namespace, service }: { namespace: string; service: 
                   <SortableHeading list={list} by="status">
                     Status
                   </SortableHeading>
-                  <th scope="col">Address</th>
-                  <SortableHeading list={list} by="zone">
-                    Zone
-                  </SortableHeading>
+                  {!isNacos && <th scope="col">Address</th>}
+                  <SortableHeading list={list} by="zone">{isNacos ? "Cluster" : "Zone"}</SortableHeading>
+                  {isNacos && <SortableHeading list={list} by="weight" number>Weight</SortableHeading>}
                   <SortableHeading list={list} by="beat" number>
                     Last heartbeat
                   </SortableHeading>
@@ -90,6 +94,7 @@ export function Instances({ namespace, service }: { namespace: string; service: 
                     key={each.instanceId}
                     namespace={namespace}
                     instance={each}
+                    isNacos={isNacos}
                     explained={explained.has(each.held)}
                     open={open.has(each.instanceId)}
                     toggle={() => toggle(each.instanceId)}
@@ -105,36 +110,42 @@ export function Instances({ namespace, service }: { namespace: string; service: 
   );
 }
 
-function textsOf({ instanceId, host, ip, zone, status }: Instance): string[] {
-  return [instanceId, host, ip, zone, status, status.replaceAll("_", " ")];
+function nacosWeightOf({ nacos, weight }: Instance): number {
+  return nacos?.weight ?? weight / NACOS_WEIGHT_SCALE;
+}
+
+function textsOf({ instanceId, host, ip, zone, status, nacos }: Instance): string[] {
+  return [instanceId, host, ip, zone, nacos?.cluster ?? "", status, status.replaceAll("_", " ")];
 }
 
 interface RowsProps {
   namespace: string;
   instance: Instance;
+  /** Whether the table has the columns of a Nacos service. */
+  isNacos: boolean;
   explained: boolean;
   open: boolean;
   toggle: () => void;
 }
 
-function Rows({ namespace, instance, explained, open, toggle }: RowsProps) {
+function Rows({ namespace, instance, isNacos, explained, open, toggle }: RowsProps) {
   const { lastBeatAgeMs, leaseLeftMs, held = "" } = instance;
+  const zone = isNacos ? (instance.nacos?.cluster ?? "") : instance.zone;
   return (
     <Fragment>
       <tr class={live.justChanged(instance) ? "fresh" : ""}>
         <th scope="row" class="name">
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
-            <Text value={instance.instanceId} />
+            <Text value={instance.nacos ? address(instance) : instance.instanceId} />
           </button>
         </th>
         <td>
           <Status status={instance.status} />
           {instance.override !== "" && <span class="tag">overridden</span>}
         </td>
-        <td>
-          <Text value={address(instance)} />
-        </td>
-        <td>{instance.zone === "" ? <span class="faint">none</span> : <Text value={instance.zone} />}</td>
+        {!isNacos && <td><Text value={address(instance)} /></td>}
+        <td>{zone === "" ? <span class="faint">none</span> : <Text value={zone} />}</td>
+        {isNacos && <td class="number" data-label="weight">{nacosWeightOf(instance)}</td>}
         <td class="number" data-label="last heartbeat">{lastBeatAgeMs === undefined ? "–" : duration(lastBeatAgeMs)}</td>
         <td class="number" data-label="lease remaining">
           {held !== "" && <span class="tag warn">protected</span>}
@@ -181,23 +192,20 @@ function LeaseLeft({ leftMs, durationMs }: { leftMs: number; durationMs: number 
 }
 
 function Details({ instance }: { instance: Instance }) {
+  const { weight, ownWeight } = weightsOf(instance);
   const metadata = Object.entries(instance.metadata);
   return (
     <dl class="details">
+      {instance.nacos && <Detail name="ID" value={instance.instanceId} />}
       <Detail name="Host" value={instance.host || "none"} />
       <Detail name="IP address" value={instance.ip || "none"} />
       <Detail name="Port" value={instance.port === 0 ? "off" : String(instance.port)} />
       <Detail name="TLS port" value={instance.securePort === 0 ? "off" : String(instance.securePort)} />
       <Detail name="Reported status" value={instance.declared === instance.override ? "not reported since the override" : instance.declared} />
       <Detail name="Status override" value={instance.override || "none"} />
-      <Detail
-        name="Weight"
-        value={
-          instance.weight === instance.ownWeight
-            ? count(instance.weight)
-            : `${count(instance.weight)} (overridden; registered with ${count(instance.ownWeight)})`
-        }
-      />
+      <Detail name="Weight" value={instance.weight === instance.ownWeight ? String(weight) : `${weight} (overridden; registered with ${ownWeight})`} />
+      {instance.nacos && <Detail name="Nacos service" value={instance.nacos.service} />}
+      {instance.zone !== "" && <Detail name="Zone" value={instance.zone} />}
       <Detail
         name="Lease"
         value={instance.leaseDurationMs === 0 ? "None (persistent)" : `${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}

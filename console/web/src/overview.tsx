@@ -1,9 +1,9 @@
-import type { ComponentChildren } from "preact";
-import type { Overview as OverviewData, Protection, RaftGroup } from "./api";
-import { bytes, count, pluralize, duration, figure } from "./format";
+import type { RaftGroup } from "./api";
+import { bytes, count, figure } from "./format";
 import { Health, RecentEvents } from "./health";
 import { useLive } from "./live";
-import { protectedScopes, NoService } from "./banners";
+import { NoService } from "./banners";
+import { OverviewTiles } from "./overview-tiles";
 import { TimeRangeTitle, useMetricHistory } from "./time-range";
 import { Plot } from "./plot";
 import { MemoryUse } from "./memory-use";
@@ -21,7 +21,7 @@ export function Overview() {
     <>
       <h1>Overview</h1>
       <Health overview={overview} protection={protection} />
-      <Tiles overview={overview} protection={protection} />
+      <OverviewTiles overview={overview} protection={protection} />
       <ListenerAccess access={overview.access} />
       {overview.registry.instances === 0 && <NoService overview={overview} namespace="default" />}
       {!needsUser && (
@@ -104,58 +104,6 @@ function ListenerAccess({ access }: { access: Record<string, string> }) {
         </span>
       ))}
     </p>
-  );
-}
-
-function Tiles({ overview, protection }: { overview: OverviewData; protection: Protection }) {
-  const { registry, messaging, journal } = overview;
-  const held = protectedScopes(protection).length;
-  return (
-    <dl class="tiles panel">
-      <Tile name="Node" value={overview.node} note={`${overview.version} (${overview.commit})`} />
-      <Tile name="Uptime" value={duration(overview.uptimeMs).replace(/\.\d s$/, " s")} />
-      <Tile name="Services" value={count(registry.services)} />
-      <Tile
-        name="Instances"
-        value={count(registry.instances)}
-        note={`${count(registry.statuses.UP ?? 0)} up`}
-      />
-      {!messaging.hidden && (
-        <>
-          <Tile name="Queues" value={count(messaging.queues)} note={pluralize(messaging.connections, "connection")} />
-          <Tile name="Messages" value={count(messaging.ready)} note="ready" />
-        </>
-      )}
-      <Tile
-        name="Eviction protection"
-        value={!protection.enabled ? "off" : held > 0 ? "active" : "on"}
-        warn={!protection.enabled || held > 0}
-      />
-      <Tile
-        name="Journal"
-        value={journal.failed ? "failed" : journal.full ? "full" : bytes(journal.segments * journal.segmentBytes)}
-        note={
-          journal.failed
-            ? "no writes until restart"
-            : journal.full
-              ? "writes are rejected"
-              : pluralize(journal.segments, "segment")
-        }
-        warn={journal.failed || journal.full}
-      />
-    </dl>
-  );
-}
-
-export function Tile(props: { name: string; value: ComponentChildren; note?: string; warn?: boolean }) {
-  return (
-    <div class={props.warn ? "warn" : ""}>
-      <dt>{props.name}</dt>
-      <dd>
-        {props.value}
-        {props.note && <small>{props.note}</small>}
-      </dd>
-    </div>
   );
 }
 

@@ -37,3 +37,15 @@ export function Facts({ values, tiles = false }: { values: Record<string, Compon
     </dl>
   );
 }
+
+export function Tile(props: { name: string; value: ComponentChildren; href?: string; note?: string; warn?: boolean }) {
+  return (
+    <div class={props.warn ? "warn" : ""}>
+      <dt>{props.href === undefined ? props.name : <a href={props.href}>{props.name}</a>}</dt>
+      <dd>
+        {props.value}
+        {props.note && <small>{props.note}</small>}
+      </dd>
+    </div>
+  );
+}

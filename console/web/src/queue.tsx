@@ -7,7 +7,7 @@ import { ago, bytes, count, pluralize, span } from "./format";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { Messages } from "./messages";
-import { Tile } from "./overview";
+import { Tile } from "./page-parts";
 import { FIRST_PAGE, useScrollToTop } from "./paging";
 import { Plot } from "./plot";
 import { PolicyForm } from "./policies";

@@ -1,6 +1,7 @@
 import { useServiceLink } from "./hash-router";
 import { timeOfDay } from "./format";
 import { isFresh, useLive } from "./live";
+import { spellingOf } from "./service-name";
 import { Status } from "./status";
 import { Text } from "./text";
 
@@ -10,7 +11,7 @@ const KINDS = { ADDED: "registered", MODIFIED: "changed", DELETED: "removed" };
 /**
  * Lists registry changes since the console was opened, newest first, optionally for one service.
  */
-export function Changes({ service }: { service: string | null }) {
+export function Changes({ service, nacosNames }: { service: string | null; nacosNames: string[] }) {
   const { changes } = useLive();
   const to = useServiceLink();
   const shown = changes
@@ -20,7 +21,7 @@ export function Changes({ service }: { service: string | null }) {
     <section aria-label="Changes">
       <h2>
         Changes
-        <small>{service === null ? "since this page was opened" : `to ${service} since this page was opened`}</small>
+        <small>{service === null ? "since this page was opened" : `to ${spellingOf(service, nacosNames)} since this page was opened`}</small>
       </h2>
       {shown.length === 0 ? (
         <p class="panel notice">No changes yet. Registrations, status changes and removals appear here as they happen.</p>
@@ -44,7 +45,7 @@ export function Changes({ service }: { service: string | null }) {
                   {service === null && (
                     <td class="name">
                       <a href={to(change.instance.service)}>
-                        <Text value={change.instance.service} />
+                        <Text value={spellingOf(change.instance.service, change.instance.nacos ? [change.instance.nacos.service] : [])} />
                       </a>
                     </td>
                   )}

@@ -10,6 +10,7 @@ import { ServiceTraffic } from "./map/page";
 import { ProtectionBanner, protectedScopes, NoService } from "./banners";
 import { SortableHeading, Pager, pageOf, useListControls, type ListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
+import { NacosGroup, spellingOf } from "./service-name";
 import { Subscribers } from "./subscribers";
 import { Text } from "./text";
 
@@ -25,8 +26,8 @@ export function Registry({ selected }: { selected: string | null }) {
   if (overview === null || protection === null || services === null) {
     return null;
   }
-  const page = pageOf(services, list.part, (each) => [each.service], {
-    name: (each) => each.service,
+  const page = pageOf(services, list.part, (each) => [each.service, ...each.nacosNames], {
+    name: (each) => spellingOf(each.service, each.nacosNames).toUpperCase(),
     up: (each) => each.up,
     all: (each) => each.instances,
     away: (each) => each.instances - each.up,
@@ -56,7 +57,7 @@ export function Registry({ selected }: { selected: string | null }) {
           {selected !== null && <Instances key={namespace + "/" + selected} namespace={namespace} service={selected} />}
           {selected !== null && !needsUser && <ServiceTraffic service={selected} />}
           <Subscribers namespace={namespace} service={selected} />
-          <Changes service={selected} />
+          <Changes service={selected} nacosNames={services.find((each) => each.service === selected)?.nacosNames ?? []} />
         </div>
       </div>
     </>
@@ -105,9 +106,10 @@ function Services({ list, page, selected, protection }: ServicesProps) {
                 <th scope="row" class="name">
                   <span aria-hidden="true" class={"status " + (each.up === 0 ? "bad" : each.up < each.instances ? "warn" : "ok")} />
                   <a data-row class="row" href={to(each.service)} aria-current={each.service === selected ? "true" : undefined}>
-                    <Text value={each.service} />
+                    <Text value={spellingOf(each.service, each.nacosNames)} />
                   </a>
                   {held.has(each.service) && <span class="tag warn">protected</span>}
+                  <NacosGroup nacosNames={each.nacosNames} />
                 </th>
                 <td class={each.up < each.instances ? "number warn" : "number"}>{count(each.up)}</td>
                 <td class="number">{count(each.instances)}</td>

@@ -83,6 +83,11 @@ function drawn(pieces: Piece[]): ComponentChildren[] {
   );
 }
 
+/** Renders a part of a payload, with its hidden characters as escapes. */
+export function revealed(value: string): ComponentChildren {
+  return drawn(piecesOf(value, Infinity, "\n\t").pieces);
+}
+
 interface Props {
   value: string;
   /** The number of characters to show, for values other than names. The tooltip shows more. */

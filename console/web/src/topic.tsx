@@ -99,6 +99,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
 function Summary({ topic, rate }: { topic: TopicDetails; rate: number | null }) {
   const offline = topic.partitions.filter((each) => each.end === null).length;
   const behind = topic.partitions.filter(isUnderReplicated).length;
+  const replicas = Math.min(topic.replicationFactor, ...topic.partitions.map((each) => each.replicas.length));
   const policy = topic.settings["cleanup.policy"] ?? "";
   const limits = ["retention.ms", "retention.bytes"].map((key) => inUnits(key, topic.settings[key] ?? "")).filter((each) => each !== "");
   return (
@@ -109,7 +110,7 @@ function Summary({ topic, rate }: { topic: TopicDetails; rate: number | null }) 
         Size: shown(total(topic, (each) => each.bytes), bytes),
         Produced: shown(rate, perSecond),
         Partitions: <>{count(topic.partitions.length)}{offline > 0 && <small class="bad">{count(offline)} unavailable</small>}</>,
-        "Replication factor": <>{topic.replicationFactor}{behind > 0 && <small class="bad">{count(behind)} under-replicated</small>}</>,
+        Replicas: <>{replicas}{replicas < topic.replicationFactor && <small>up to {topic.replicationFactor} with more nodes</small>}{behind > 0 && <small class="bad">{count(behind)} under-replicated</small>}</>,
         Retention: <>{(policy.includes("delete") && limits.join(", ")) || "unlimited"}{policy.includes("compact") && <small>compacted</small>}</>,
       }}
     />

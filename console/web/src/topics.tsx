@@ -42,7 +42,7 @@ const COLUMNS: Column<Topic>[] = [
     kind: "number",
     cell: (each) => <>{each.unavailablePartitions > 0 && <span class="tag warn">{count(each.unavailablePartitions)} unavailable</span>}{count(each.partitions)}</>,
   },
-  { title: "Replication", sort: "replicationFactor", kind: "number", cell: (each) => each.replicationFactor },
+  { title: "Replicas", sort: "replicas", kind: "number", cell: (each) => each.replicas },
   { title: "Records", sort: "records", kind: "number", cell: (each) => count(each.records) },
   { title: "Size", sort: "bytes", kind: "number", cell: (each) => bytes(each.bytes) },
   { title: "Groups", sort: "groups", kind: "number", cell: (each) => (each.groups < 0 ? "–" : count(each.groups)) },
@@ -105,7 +105,7 @@ function NewTopic({ close }: { close: () => void }) {
     >
       <Field label="Name" name="name" required />
       <Field label="Partitions" name="partitions" type="number" value={1} min={1} required />
-      <Field label="Replication factor" name="factor" type="number" value={3} min={1} required note="1, 3 or 5; 2 gives 3, and 4 gives 5" />
+      <Field label="Replication factor" name="factor" type="number" value={3} min={1} required note="1, 3 or 5; 2 gives 3, and 4 gives 5. A cluster with fewer nodes keeps fewer replicas." />
       <Field label="Settings" name="settings" rows={3} placeholder={EXAMPLE} note="name=value, one per line" />
     </Dialog>
   );

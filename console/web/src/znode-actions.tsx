@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, type Znode, type ZnodeData } from "./api";
-import { Dialog, InputError } from "./dialog";
+import { Dialog } from "./dialog";
 import { pluralize } from "./format";
 import { Choice, Field } from "./forms";
 import { link } from "./hash-router";
@@ -61,18 +61,10 @@ function base64Of({ text = "", base64 }: Znode): string | undefined {
   return /(?![\n\t])\p{Cc}/u.test(text) ? btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("")) : base64;
 }
 
-/** The version starts at 0 again when a znode is deleted and created, so it cannot detect that. */
-async function requireSameZnode({ path, createdMs }: Znode) {
-  if ((await api.znode(path, "")).createdMs !== createdMs) {
-    throw new InputError("The znode was deleted and created again since you opened this dialog.");
-  }
-}
-
 function EditZnode({ znode, close }: DialogProps) {
   const base64 = base64Of(znode);
   const save = async (fields: FormData) => {
-    await requireSameZnode(znode);
-    await api.setZnode(znode.path, znode.version, dataOf(fields));
+    await api.setZnode(znode, dataOf(fields));
   };
   return (
     <Dialog title={"Edit " + plainText(znode.path)} action="Save" run={save} close={close}>
@@ -97,10 +89,9 @@ function NewZnode({ znode, close }: DialogProps) {
 }
 
 function DeleteZnode({ znode, close }: DialogProps) {
-  const { path, version, children } = znode;
+  const { path, children } = znode;
   const remove = async () => {
-    await requireSameZnode(znode);
-    await api.deleteZnode(path, version, children > 0);
+    await api.deleteZnode(znode, children > 0);
     location.hash = link("coordination", "znodes", path.slice(0, path.lastIndexOf("/")));
   };
   return (

@@ -19,8 +19,8 @@ export const coordinationApi = {
   znode: (path: string, after: string) =>
     call<Znode>("GET", `coordination/znodes?path=${name(path)}&after=${name(after)}&limit=${ZNODE_PAGE_SIZE}`),
   createZnode: (path: string, data: ZnodeData) => call<unknown>("PUT", "coordination/znodes?path=" + name(path), { ...data, parents: true }, CREATE_ONLY),
-  setZnode: (path: string, version: number, data: ZnodeData) => call<unknown>("PUT", "coordination/znodes?path=" + name(path), { ...data, version }),
-  deleteZnode: (path: string, version: number, all: boolean) => call<unknown>("DELETE", `coordination/znodes?path=${name(path)}&version=${version}&all=${all}`),
+  setZnode: ({ path, version, czxid }: Znode, data: ZnodeData) => call<unknown>("PUT", "coordination/znodes?path=" + name(path), { ...data, version, czxid }),
+  deleteZnode: ({ path, version, czxid }: Znode, all: boolean) => call<unknown>("DELETE", `coordination/znodes?path=${name(path)}&version=${version}&czxid=${czxid}&all=${all}`),
   clientSessions: () => call<Pick<Page<ClientSession>, "items" | "total">>("GET", "coordination/sessions?limit=1000"),
   clientSession: (id: string) => call<ClientSessionDetails>("GET", "coordination/sessions/" + name(id)),
   locks: (query: ListQuery) => call<Page<Lock>>("GET", "coordination/locks?" + listQuery(query)),

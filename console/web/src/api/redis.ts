@@ -1,6 +1,6 @@
 /** The databases and keys of the Redis keyspace. */
 import { call, name } from "./call";
-import type { RedisKeys, RedisStatus, RedisValue } from "./schema";
+import type { RedisEdit, RedisKeys, RedisReply, RedisStatus, RedisValue } from "./schema";
 
 const PAGE_SIZE = 100;
 /** Bounds one search. The user continues it from the returned cursor. */
@@ -26,5 +26,7 @@ export const redisApi = {
   setEviction: (database: number, eviction: string) => call<unknown>("PUT", `redis/databases/${database}`, { eviction }),
   keys,
   value: (database: number, key: string, cursor: string) => call<RedisValue>("GET", `${keyPath(database, key)}&cursor=${cursor}`),
+  edit: (database: number, key: string, edit: RedisEdit) => call<void>("POST", keyPath(database, key), edit),
+  command: (database: number, words: string[]) => call<RedisReply>("POST", `redis/databases/${database}/command`, { arguments: words }),
   deleteKey: (database: number, key: string) => call<unknown>("DELETE", keyPath(database, key)),
 };

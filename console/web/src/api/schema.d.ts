@@ -45,6 +45,8 @@ export type Overview = NodeSummary & {
   log?: TopicStats;
   coordination?: CoordinationStats;
   gateway?: GatewayStats;
+  keyspace?: KeyspaceStats;
+  configuration?: ConfigurationStats;
   transactions?: TransactionStats;
 };
 /**
@@ -1091,6 +1093,19 @@ export interface CoordinationStats {
   watches: number;
 }
 /**
+ * The Redis keys of all namespaces. Those on other nodes may lag.
+ */
+export interface KeyspaceStats {
+  keys: number;
+  bytes: number;
+}
+/**
+ * The documents of all namespaces.
+ */
+export interface ConfigurationStats {
+  documents: number;
+}
+/**
  * The totals of this node's gateway.
  */
 export interface GatewayStats {
@@ -1695,6 +1710,24 @@ export interface Service {
   revision: number;
   instances: number;
   up: number;
+  /**
+   * Each `GROUP@@name` under which Nacos clients registered it, in their spelling.
+   */
+  nacosNames: string[];
+}
+/**
+ * The properties of an instance that a Nacos client registered.
+ */
+export interface NacosInstance {
+  /**
+   * `GROUP@@name`, in the client's spelling.
+   */
+  service: string;
+  cluster: string;
+  /**
+   * The effective weight on the scale of Nacos, whose 1 is the registry's 100.
+   */
+  weight: number;
 }
 /**
  * A registered instance of a service.
@@ -1728,6 +1761,7 @@ export interface Instance {
    * The weight that the instance registered with.
    */
   ownWeight: number;
+  nacos?: NacosInstance;
   metadata: Texts;
   leaseIntervalMs: number;
   leaseDurationMs: number;
@@ -2253,6 +2287,10 @@ export interface Topic {
    * 1, 3 or 5. A cluster with fewer nodes keeps fewer replicas.
    */
   replicationFactor: number;
+  /**
+   * The fewest replicas that a partition has.
+   */
+  replicas: number;
   /**
    * The partitions that count with their last known size, or not at all.
    */
@@ -3486,6 +3524,10 @@ export interface RedisKey {
    * Absent if the key does not expire.
    */
   ttlMs?: number;
+  /**
+   * The end of the TTL, by the clock of the cluster.
+   */
+  expiresAtMs?: number;
   bytes: number;
 }
 /**
@@ -3497,6 +3539,54 @@ export interface RedisKeys {
    * Absent on the last page.
    */
   cursor?: string;
+}
+/**
+ * One change of a key, of at most 1 MiB. In labels and values, `\xNN` stands for one byte. A field that the change does not use is rejected.
+ */
+export interface RedisEdit {
+  /**
+   * `add`, `replace` and `remove` change one element and keep the TTL. `add` appends to a list or a stream. A string has no `add` or `remove`, and a stream no `replace`.
+   */
+  operation: "create" | "add" | "replace" | "remove" | "expire";
+  type: "string" | "hash" | "list" | "set" | "zset" | "stream";
+  /**
+   * The new field of a hash or a stream entry, or the new score.
+   */
+  label?: string;
+  /**
+   * The new value or member.
+   */
+  value?: string;
+  /**
+   * For `replace` and `remove`: the field, index, score or entry id as it was read.
+   */
+  oldLabel?: string;
+  /**
+   * For `replace` and `remove`, except in a stream: the whole value as it was read.
+   */
+  oldValue?: string;
+  /**
+   * For `create` and `expire`. Without it, the key does not expire.
+   */
+  ttlMs?: number;
+  /**
+   * For `expire`: the key's `expiresAtMs` as it was read, if it had one.
+   */
+  oldExpiresAtMs?: number;
+}
+/**
+ * The reply to a command.
+ */
+export interface RedisReply {
+  /**
+   * In the layout of redis-cli.
+   */
+  text: string;
+  error: boolean;
+  /**
+   * A reply is truncated after about 64 KiB.
+   */
+  truncated: boolean;
 }
 /**
  * A string, or an element of a collection.

@@ -8,11 +8,12 @@ import { live } from "../live";
 import { Facts, ResourceHeading, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
 import { saveFile } from "../save-file";
-import { Payload, Text, plainText } from "../text";
+import { Text, plainText } from "../text";
 import { DocumentClients } from "./clients";
 import { VersionDiff } from "./diff";
 import { DocumentEditor, formatLabels } from "./editor";
-import { MAX_CONTENT_BYTES, toEditable } from "./encoding";
+import { toEditable } from "./encoding";
+import { HighlightedContent, syntaxOf } from "./highlight";
 import { authorOf, DocumentHistory } from "./history";
 
 const POLL_INTERVAL_MS = 2_000;
@@ -100,7 +101,7 @@ function CurrentVersion({ version, mainRevision, open }: { version: DocumentVers
       ) : gray ? (
         <VersionDiff to={version} from={mainRevision} />
       ) : (
-        <Payload value={text} max={MAX_CONTENT_BYTES} />
+        <HighlightedContent text={text} syntax={isEncrypted ? "" : syntaxOf(version.type, version.name)} />
       )}
     </section>
   );

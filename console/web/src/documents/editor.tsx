@@ -1,4 +1,4 @@
-import { useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { documentApi, type DocumentId } from "../api/documents";
 import type { DocumentDraft, DocumentPreview, DocumentVersion, GrayRule } from "../api/schema";
 import { Dialog, errorMessage, InputError } from "../dialog";
@@ -7,6 +7,7 @@ import { link } from "../hash-router";
 import { Text, plainText } from "../text";
 import { DiffView } from "./diff";
 import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
+import { syntaxOf, useHighlighted } from "./highlight";
 
 const TYPES = ["yaml", "properties", "json", "xml", "text"];
 
@@ -56,6 +57,7 @@ export function DocumentEditor({ base, isGray, close }: Props) {
   const [editable, setEditable] = useState(() => toEditable(base?.content ?? ""));
   const [reviewed, setReviewed] = useState<(DocumentPreview & { request: string }) | null>(null);
   const [acceptsError, setAcceptsError] = useState(false);
+  const [syntax, setSyntax] = useState(syntaxOf(base?.type ?? "", base?.name ?? ""));
   const isNew = base === null || (isGray && base.gray === undefined);
   const submit = async (fields: FormData) => {
     const id: DocumentId = base ?? { group: textOf(fields, "group").trim(), name: textOf(fields, "document").trim() };
@@ -79,6 +81,13 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     setEditable(changed);
     setReviewed(null);
   };
+  const onFieldInput = (form: HTMLFormElement) => {
+    const fields = new FormData(form);
+    setReviewed(null);
+    if (!isGray) {
+      setSyntax(syntaxOf(textOf(fields, "type"), base?.name ?? textOf(fields, "document")));
+    }
+  };
   const problem = reviewed?.problem;
   return (
     <Dialog
@@ -90,11 +99,11 @@ export function DocumentEditor({ base, isGray, close }: Props) {
       close={close}
       run={submit}
     >
-      <div class="document-fields" onInput={() => setReviewed(null)}>
+      <div class="document-fields" onInput={(event) => onFieldInput(event.currentTarget.closest("form")!)}>
         {isGray ? <RuleFields rule={base?.gray} /> : <MetadataFields base={base} />}
       </div>
       <div class="whole halves">
-        <ContentEditor value={editable} errorLine={problem?.line ?? 0} onChange={edit} />
+        <ContentEditor value={editable} syntax={syntax} errorLine={problem?.line ?? 0} onChange={edit} />
         <div class="stack document-review" aria-live="polite">
           {reviewed === null ? (
             <p class="panel notice">Review checks the syntax and shows what will change. Clients get nothing until you publish.</p>
@@ -143,9 +152,18 @@ function RuleFields({ rule }: { rule: GrayRule | undefined }) {
   );
 }
 
-function ContentEditor({ value, errorLine, onChange }: { value: EditableText; errorLine: number; onChange: (value: EditableText) => void }) {
+function ContentEditor({ value, syntax, errorLine, onChange }: { value: EditableText; syntax: string; errorLine: number; onChange: (value: EditableText) => void }) {
   const picker = useRef<HTMLInputElement>(null);
   const gutter = useRef<HTMLPreElement>(null);
+  const backdrop = useRef<HTMLPreElement>(null);
+  const area = useRef<HTMLTextAreaElement>(null);
+  const highlighted = useHighlighted(value.text, syntax);
+  const followScroll = () => {
+    const { scrollLeft, scrollTop } = area.current!;
+    gutter.current!.scrollTo(0, scrollTop);
+    backdrop.current?.scrollTo(scrollLeft, scrollTop);
+  };
+  useLayoutEffect(followScroll, [highlighted]);
   const [problem, setProblem] = useState("");
   const numbers = value.text.split("\n").map((_, at) => `${at + 1}\n`);
   const load = (input: HTMLInputElement) => {
@@ -164,15 +182,19 @@ function ContentEditor({ value, errorLine, onChange }: { value: EditableText; er
           {errorLine > 0 && <>{numbers.slice(0, errorLine - 1).join("")}<mark>{numbers[errorLine - 1]}</mark></>}
           {numbers.slice(errorLine).join("")}
         </pre>
-        <textarea
-          name="content"
-          aria-label="Content"
-          required
-          spellcheck={false}
-          value={value.text}
-          onInput={(event) => onChange({ ...value, text: event.currentTarget.value })}
-          onScroll={(event) => gutter.current!.scrollTo(0, event.currentTarget.scrollTop)}
-        />
+        <div class="document-layers">
+          {highlighted !== null && <pre ref={backdrop} aria-hidden="true"><div>{highlighted}</div></pre>}
+          <textarea
+            ref={area}
+            name="content"
+            aria-label="Content"
+            required
+            spellcheck={false}
+            value={value.text}
+            onInput={(event) => onChange({ ...value, text: event.currentTarget.value })}
+            onScroll={followScroll}
+          />
+        </div>
       </div>
       <div class="document-encoding">
         <select name="ending" aria-label="Line endings" value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>

@@ -9,12 +9,14 @@ import { Facts, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
 import { Search } from "../search";
 import { CursorTable } from "../cursor-table";
+import { CommandLine } from "./command-line";
+import { keyLink, NewKeyDialog } from "./editor";
 import { EvictionDialog, MemoryLimitDialog } from "./settings";
 import { RedisValuePage, ttlOf } from "./value";
 
 const POLL_INTERVAL_MS = 2_000;
 
-/** Browses a database, or shows one key. Links omit empty parameters, so the empty key has its own. */
+/** Browses a database, or shows one key. */
 export function Redis({ number }: { number: number }) {
   useLive();
   const { params } = useHashLocation();
@@ -24,7 +26,7 @@ export function Redis({ number }: { number: number }) {
 }
 
 function Database({ number, search }: { number: number; search: string }) {
-  const [openDialog, setOpenDialog] = useState<"" | "eviction" | "limit">("");
+  const [openDialog, setOpenDialog] = useState<"" | "new" | "eviction" | "limit">("");
   const [epoch, setEpoch] = useState(0);
   const { value: status, problem } = usePolled("redis", redisApi.status, epoch, POLL_INTERVAL_MS);
   const database = status?.databases[number];
@@ -50,16 +52,19 @@ function Database({ number, search }: { number: number; search: string }) {
       {status && database && (
         <>
           <Facts tiles values={{ Keys: count(database.keys), "With a TTL": count(database.expires), Memory: bytes(database.bytes), Eviction: database.eviction, "All databases": bytes(status.usedBytes), "Memory limit": bytes(status.maxBytes) }} />
+          <CommandLine key={number} database={number} onReply={refresh} />
           <div class="title toolbar">
             <p>Search for part of a name, or with a pattern such as <code>stock:*</code></p>
             <Search label="Find keys" value={search} onInput={(text) => setViewParams({ search: text }, false)} />
             <button type="button" onClick={refresh}>Refresh</button>
+            {live.canWrite && <button type="button" onClick={() => setOpenDialog("new")}>New key…</button>}
           </div>
           {database.keys === 0 ? (
             <p class="panel notice list">No keys. Applications connect with any Redis client, and <code>mainstay redis import</code> copies the keys of a running Redis.</p>
           ) : (
             <Keys key={number + "/" + search} database={number} search={search} epoch={epoch} />
           )}
+          {openDialog === "new" && <NewKeyDialog database={number} close={close} />}
           {openDialog === "eviction" && <EvictionDialog database={database} close={close} />}
           {openDialog === "limit" && <MemoryLimitDialog status={status} close={close} />}
         </>
@@ -74,7 +79,7 @@ function Keys({ database, search, epoch }: { database: number; search: string; e
   const pattern = /[*?]/.test(search) ? search : `*${search.replaceAll("[", "\\[")}*`;
   const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, pattern, cursor), epoch);
   const columns: Column<RedisKey>[] = [
-    { title: "Key", kind: "name", cell: (key) => <RowLink href={linkWithParams({ key: key.name, unnamed: key.name === "" ? "true" : "", search }, "redis", String(database))} name={key.name || '""'} /> },
+    { title: "Key", kind: "name", cell: (key) => <RowLink href={keyLink(database, key.name, search)} name={key.name || '""'} /> },
     { title: "Type", cell: (key) => key.type },
     { title: "Expires in", kind: "number", cell: ttlOf },
     { title: "Memory", kind: "number", cell: (key) => bytes(key.bytes) },

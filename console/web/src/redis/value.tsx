@@ -10,6 +10,7 @@ import { Facts, ResourceHeading } from "../page-parts";
 import { usePolled } from "../polling";
 import { Payload, Text } from "../text";
 import { CursorTable } from "../cursor-table";
+import { EditDialog, type KeyAction, withLineFeeds } from "./editor";
 
 const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
@@ -30,12 +31,33 @@ function columnsOf(key: RedisKey): Column<RedisElement>[] {
   return title === undefined ? [VALUE] : [{ title, kind: "name", cell: ({ label }) => <Text value={label} /> }, VALUE];
 }
 
+function actionColumns(key: RedisKey, open: (action: KeyAction) => void): Column<RedisElement>[] {
+  return live.canWrite ? [{ title: "", cell: (element) => <div class="buttons"><ElementButtons of={key} element={element} open={open} /></div> }] : [];
+}
+
+function ElementButtons({ of, element, open }: { of: RedisKey; element: RedisElement; open: (action: KeyAction) => void }) {
+  // An entry of a stream is removed by its id alone.
+  const guard = element.truncated && of.type !== "stream" ? { disabled: true, title: "The value is too large to change here. Use a Redis client." } : {};
+  return (
+    <>
+      {of.type !== "stream" && <button type="button" {...guard} onClick={() => open({ operation: "replace", of, element })}>Edit…</button>}
+      {of.type !== "string" && <button type="button" class="danger" {...guard} onClick={() => open({ operation: "remove", of, element })}>Remove…</button>}
+    </>
+  );
+}
+
 export function RedisValuePage({ database, name, up }: { database: number; name: string; up: string }) {
   const [cursors, setCursors] = useState<string[]>([]);
   const [isDeleting, setDeleting] = useState(false);
+  const [action, setAction] = useState<KeyAction | null>(null);
+  const [epoch, setEpoch] = useState(0);
   const cursor = cursors[0] ?? "0";
-  const { value: page, notFound, problem } = usePolled(cursor, () => redisApi.value(database, name, cursor), 0, POLL_INTERVAL_MS);
+  const { value: page, notFound, problem } = usePolled(cursor, () => redisApi.value(database, name, cursor), epoch, POLL_INTERVAL_MS);
   const string = page?.key.type === "string" ? page.items[0] : undefined;
+  const close = () => {
+    setAction(null);
+    setEpoch(epoch + 1);
+  };
   const remove = async () => {
     await redisApi.deleteKey(database, name);
     location.hash = up;
@@ -43,7 +65,13 @@ export function RedisValuePage({ database, name, up }: { database: number; name:
   return (
     <>
       <ResourceHeading name={name} up={up} upLabel={`Database ${database}`}>
-        {live.canWrite && !notFound && <button type="button" onClick={() => setDeleting(true)}>Delete…</button>}
+        {live.canWrite && !notFound && page && (
+          <>
+            {string ? <ElementButtons of={page.key} element={string} open={setAction} /> : <button type="button" onClick={() => setAction({ operation: "add", of: page.key })}>Add…</button>}
+            <button type="button" onClick={() => setAction({ operation: "expire", of: page.key })}>Change TTL…</button>
+            <button type="button" class="danger" onClick={() => setDeleting(true)}>Delete…</button>
+          </>
+        )}
       </ResourceHeading>
       {notFound || problem !== "" ? (
         <p class="panel notice">{problem || "The key does not exist. It may have expired."}</p>
@@ -52,12 +80,13 @@ export function RedisValuePage({ database, name, up }: { database: number; name:
           <Facts tiles values={{ Type: page.key.type, Length: count(page.length), "Expires in": ttlOf(page.key), Memory: bytes(page.key.bytes) }} />
           <h2>{string?.truncated ? "Start of the value" : "Value"}</h2>
           {string ? (
-            <Payload value={indented(string.value) ?? string.value} max={SHOWN_CHARACTERS} />
+            <Payload value={indented(withLineFeeds(string.value)) ?? withLineFeeds(string.value)} max={SHOWN_CHARACTERS} />
           ) : (
-            <CursorTable page={page} columns={columnsOf(page.key)} empty="No elements." cursors={cursors} setCursors={setCursors} />
+            <CursorTable page={page} columns={[...columnsOf(page.key), ...actionColumns(page.key, setAction)]} empty="No elements." cursors={cursors} setCursors={setCursors} />
           )}
         </>
       )}
+      {action !== null && <EditDialog database={database} name={name} action={action} close={close} />}
       {isDeleting && (
         <Dialog title="Delete the key" action="Delete" danger run={remove} close={() => setDeleting(false)}>
           <p>This cannot be undone. If <Text value={name} /> is a lock, another client can take it while its holder still works.</p>

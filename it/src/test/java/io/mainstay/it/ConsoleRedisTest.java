@@ -10,6 +10,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /// Operates the Redis page on one of three nodes, with a client on another. Saves its views to `target/screenshots`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -75,5 +76,93 @@ class ConsoleRedisTest {
                     .contains("33554432", "allkeys-lrm");
             assertThat(browser.errors()).isEmpty();
         }
+    }
+
+    @Test
+    void keysAreCreatedEditedAndQueried(@TempDir Path directory) throws Exception {
+        try (HeadlessBrowser browser = HeadlessBrowser.open();
+                EmbeddedNode node = EmbeddedNode.start(directory);
+                RawRedisSocket client = new RawRedisSocket(node.redisPort())) {
+            browser.navigate(node.httpUrl() + "/#/redis");
+            for (String type : List.of("hash", "list", "set", "zset", "stream")) {
+                editCollection(browser, type);
+            }
+            assertThat(
+                            client.call(
+                                    "HGET hash 2",
+                                    "LINDEX list 0",
+                                    "SISMEMBER set c",
+                                    "ZSCORE zset c",
+                                    "XLEN stream"))
+                    .isEqualTo("c | c | :1 | 2 | :1");
+            assertThat(client.call("TTL set")).matches(":\\d{4}");
+
+            browser.fill("command", "SET note \"a b\\r\\n\\xff\" EX 5000\n");
+            browser.awaitText("[role=log]", "OK");
+            browser.click("note");
+            browser.click("Edit…");
+            browser.awaitText("dialog", "Save");
+            browser.type("!");
+            submit(browser, "Save");
+            assertThat(client.call("STRLEN note")).isEqualTo(":7");
+            browser.click("Change TTL…");
+            browser.fill("ttl", "");
+            submit(browser, "Save");
+            assertThat(client.call("TTL note")).isEqualTo(":-1");
+            assertThat(browser.errors()).isEmpty();
+
+            browser.click("Edit…");
+            browser.fill("value", "mine");
+            client.call("SET note theirs");
+            browser.awaitText(".payload", "theirs");
+            browser.click("Save");
+            browser.awaitText("dialog [role=alert]", "was changed");
+            browser.saveScreenshots("redis-conflict");
+            submit(browser, "Cancel");
+
+            browser.click("Database 0");
+            browser.fill("command", "SUBSCRIBE news\n");
+            browser.awaitText("[role=log]", "redis-cli");
+            browser.fill("command", "flushall\n");
+            submit(browser, "Cancel");
+            assertThat(client.call("GET note")).isEqualTo("theirs");
+        }
+    }
+
+    /// Creates a key that is named after its type, adds an element, removes one and edits the other.
+    private static void editCollection(HeadlessBrowser browser, String type) {
+        boolean hasLabel = !type.equals("list") && !type.equals("set");
+        browser.click("New key…");
+        browser.fill("name", type);
+        browser.choose("[name=type]", type);
+        browser.fill("ttl", "5000");
+        fillElement(browser, hasLabel, "1", "a");
+        submit(browser, "Create");
+        browser.click("Add…");
+        fillElement(browser, hasLabel, "2", "b");
+        submit(browser, "Add");
+        browser.awaitText(".facts", "Length\n2");
+        browser.click("Remove…");
+        submit(browser, "Remove");
+        browser.awaitText(".facts", "Length\n1");
+        if (!type.equals("stream")) {
+            browser.click("Edit…");
+            fillElement(browser, hasLabel, "2", "c");
+            submit(browser, "Save");
+        }
+        browser.click("Database 0");
+    }
+
+    private static void fillElement(
+            HeadlessBrowser browser, boolean hasLabel, String label, String value) {
+        if (hasLabel) {
+            browser.fill("label", label);
+        }
+        browser.fill("value", value);
+    }
+
+    private static void submit(HeadlessBrowser browser, String button) {
+        browser.click(button);
+        browser.awaitNoText("dialog", "Cancel");
     }
 }

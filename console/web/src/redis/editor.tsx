@@ -1,0 +1,102 @@
+import { useState } from "preact/hooks";
+import { redisApi } from "../api/redis";
+import type { RedisEdit, RedisElement, RedisKey } from "../api/schema";
+import { Dialog } from "../dialog";
+import { Choice, Field, textOf } from "../forms";
+import { linkWithParams } from "../hash-router";
+import { Text } from "../text";
+
+type KeyType = RedisKey["type"];
+
+const MAX_DATABASE = 15;
+const TYPES: KeyType[] = ["string", "hash", "list", "set", "zset", "stream"];
+const LABELS: Partial<Record<KeyType, string>> = { hash: "Field", zset: "Score", stream: "Field" };
+
+/** An open dialog. It keeps what the user saw, whatever later polls return, so that a concurrent change is a conflict. */
+export type KeyAction = { of: RedisKey } & ({ operation: "add" | "expire" } | { operation: "replace" | "remove"; element: RedisElement });
+
+/** Links omit empty parameters, so the empty key has its own. */
+export function keyLink(database: number, name: string, search = ""): string {
+  return linkWithParams({ key: name, unnamed: name === "" ? "true" : "", search }, "redis", String(database));
+}
+
+/** Unescapes line feeds. Other control characters stay escaped, because a text area would change or hide them. */
+export function withLineFeeds(value: string): string {
+  return value.replaceAll("\\x0a", "\n");
+}
+
+function ElementFields({ type, element }: { type: KeyType; element?: RedisElement }) {
+  const label = LABELS[type];
+  return (
+    <>
+      {label !== undefined && <Field label={label} name="label" value={element?.label} required={type === "zset"} />}
+      <Field label="Value" name="value" rows={8} value={withLineFeeds(element?.value ?? "")} note={"UTF-8 text, in which \\xNN stands for one byte."} />
+    </>
+  );
+}
+
+function TtlField({ ttlMs }: { ttlMs?: number }) {
+  return <Field label="TTL (seconds)" name="ttl" type="number" min={1} value={ttlMs && Math.ceil(ttlMs / 1000)} note="Leave empty for a key that does not expire." />;
+}
+
+function newFields(fields: FormData): Partial<RedisEdit> {
+  const optional = (name: string) => (fields.has(name) ? textOf(fields, name) : undefined);
+  return { label: optional("label"), value: optional("value"), ttlMs: Number(textOf(fields, "ttl")) * 1000 || undefined };
+}
+
+function oldFields(type: KeyType, { label, value }: RedisElement): Partial<RedisEdit> {
+  return { oldLabel: type === "string" || type === "set" ? undefined : label, oldValue: type === "stream" ? undefined : value };
+}
+
+export function NewKeyDialog({ database, close }: { database: number; close: () => void }) {
+  const [type, setType] = useState<KeyType>("string");
+  const create = async (fields: FormData) => {
+    const [number, name] = [Number(textOf(fields, "database")), textOf(fields, "name")];
+    await redisApi.edit(number, name, { operation: "create", type, ...newFields(fields) });
+    location.hash = keyLink(number, name);
+  };
+  return (
+    <Dialog title="New key" action="Create" run={create} close={close}>
+      <Field label="Name" name="name" required />
+      <div class="pairs">
+        <Choice label="Type" name="type" value={type} choices={Object.fromEntries(TYPES.map((each) => [each, each]))} onChoice={(chosen) => setType(chosen as KeyType)} />
+        <Field label="Database" name="database" type="number" min={0} max={MAX_DATABASE} value={database} required />
+      </div>
+      <ElementFields type={type} />
+      <TtlField />
+    </Dialog>
+  );
+}
+
+export function EditDialog({ database, name, action, close }: { database: number; name: string; action: KeyAction; close: () => void }) {
+  const { type, ttlMs, expiresAtMs } = action.of;
+  const save = (expected: Partial<RedisEdit>) => (fields: FormData) => redisApi.edit(database, name, { operation: action.operation, type, ...expected, ...newFields(fields) });
+  switch (action.operation) {
+    case "add":
+      return (
+        <Dialog title="Add an element" action="Add" run={save({})} close={close}>
+          <ElementFields type={type} />
+        </Dialog>
+      );
+    case "replace":
+      return (
+        <Dialog title="Edit the value" action="Save" run={save(oldFields(type, action.element))} close={close}>
+          <ElementFields type={type} element={action.element} />
+          <p class="faint">Saves only if the value is unchanged since you opened this dialog. The key keeps its TTL.</p>
+        </Dialog>
+      );
+    case "remove":
+      return (
+        <Dialog title="Remove the element" action="Remove" danger run={save(oldFields(type, action.element))} close={close}>
+          <p><Text value={[action.element.label, action.element.value].filter(Boolean).join(": ")} max={200} /></p>
+          {type !== "stream" && <p class="faint">Removing the last element deletes the key.</p>}
+        </Dialog>
+      );
+    case "expire":
+      return (
+        <Dialog title="Change the TTL" action="Save" run={save({ oldExpiresAtMs: expiresAtMs })} close={close}>
+          <TtlField ttlMs={ttlMs} />
+        </Dialog>
+      );
+  }
+}
