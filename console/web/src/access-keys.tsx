@@ -3,6 +3,7 @@ import { api } from "./api";
 import { Dialog } from "./dialog";
 import { dateTime } from "./format";
 import { Field, textOf } from "./forms";
+import { t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { plainText, Text } from "./text";
 
@@ -21,20 +22,20 @@ export function AccessKeys({ user, epoch, onResult }: Props) {
   const [revoking, setRevoking] = useState("");
   const add = async (fields: FormData) => {
     const { id, secret } = await api.addAccessKey(user, textOf(fields, "id"), textOf(fields, "secret"));
-    onResult("Access key created.", secret === undefined ? undefined : { what: `Secret of ${plainText(id)}.`, secret });
+    onResult(t("Access key created."), secret === undefined ? undefined : { what: t("Secret of {id}.", { id: plainText(id) }), secret });
   };
   const revoke = async () => {
     await api.deleteAccessKey(revoking);
-    onResult("Access key revoked.");
+    onResult(t("Access key revoked."));
   };
   return (
-    <section aria-label="Access keys">
+    <section aria-label={t("Access keys")}>
       <div class="title">
-        <h2>Access keys<small>for RocketMQ clients</small></h2>
-        <button type="button" onClick={() => setAdding(true)}>New access key…</button>
+        <h2>{t("Access keys")}<small>{t("for RocketMQ clients")}</small></h2>
+        <button type="button" onClick={() => setAdding(true)}>{t("New access key…")}</button>
       </div>
       {keys === null ? null : keys.length === 0 ? (
-        <p class="panel notice">No access keys.</p>
+        <p class="panel notice">{t("No access keys.")}</p>
       ) : (
         <div class="panel">
           <table class="stacks">
@@ -42,9 +43,9 @@ export function AccessKeys({ user, epoch, onResult }: Props) {
               {keys.map(({ id, changedMs }) => (
                 <tr key={id}>
                   <th scope="row" class="name"><Text value={id} /></th>
-                  <td>secret set {dateTime(changedMs)}</td>
+                  <td>{t("secret set {time}", { time: dateTime(changedMs) })}</td>
                   <td class="number">
-                    <button type="button" class="danger" aria-label={`Revoke access key ${plainText(id)}`} onClick={() => setRevoking(id)}>Revoke…</button>
+                    <button type="button" class="danger" aria-label={t("Revoke access key {id}", { id: plainText(id) })} onClick={() => setRevoking(id)}>{t("Revoke…")}</button>
                   </td>
                 </tr>
               ))}
@@ -53,14 +54,14 @@ export function AccessKeys({ user, epoch, onResult }: Props) {
         </div>
       )}
       {isAdding && (
-        <Dialog title="New access key" action="Create" close={() => setAdding(false)} run={add}>
-          <Field label="Access key" name="id" required note="Unique in the cluster." />
-          <Field label="Secret" name="secret" type="password" placeholder="generated" note="The secret of an existing key, or empty to generate one, which is shown once." />
+        <Dialog title={t("New access key")} action={t("Create")} close={() => setAdding(false)} run={add}>
+          <Field label={t("Access key")} name="id" required note={t("Unique in the cluster.")} />
+          <Field label={t("Secret")} name="secret" type="password" placeholder={t("generated")} note={t("The secret of an existing key, or empty to generate one, which is shown once.")} />
         </Dialog>
       )}
       {revoking !== "" && (
-        <Dialog title="Revoke access key" action="Revoke" danger close={() => setRevoking("")} run={revoke}>
-          <p>Clients that use the access key <Text value={revoking} /> are rejected from now on.</p>
+        <Dialog title={t("Revoke access key")} action={t("Revoke")} danger close={() => setRevoking("")} run={revoke}>
+          <p>{tx("Clients that use the access key {revoking} are rejected from now on.", { revoking: <Text value={revoking} /> })}</p>
         </Dialog>
       )}
     </section>

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api } from "./api";
 import { errorMessage } from "./dialog";
 import { Field, textOf } from "./forms";
+import { t } from "./i18n";
 import { live } from "./live";
 import { StatusMessage } from "./status-message";
 
@@ -22,7 +23,7 @@ export function Account() {
         // Changing the password ended the previous session.
         await live.signIn(user, textOf(fields, "password"));
       }
-      setStatusText("Password changed. Your tokens remain valid.");
+      setStatusText(t("Password changed. Your tokens remain valid."));
     } catch (failure) {
       setProblem(errorMessage(failure));
     }
@@ -31,8 +32,8 @@ export function Account() {
     <>
       <StatusMessage text={statusText} />
       <form class="panel plain-form" onSubmit={submit}>
-        <Field label="Current password" name="current" type="password" required />
-        <Field label="New password" name="password" type="password" required />
+        <Field label={t("Current password")} name="current" type="password" required />
+        <Field label={t("New password")} name="password" type="password" required />
         {problem !== "" && (
           <p class="bad" role="alert">
             {problem}
@@ -40,7 +41,7 @@ export function Account() {
         )}
         <div class="buttons">
           <button type="submit" class="primary">
-            Change password
+            {t("Change password")}
           </button>
         </div>
       </form>

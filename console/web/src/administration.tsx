@@ -1,17 +1,18 @@
 import { Account } from "./account";
 import { link, linkBack } from "./hash-router";
 import { Definitions } from "./definitions";
+import { t } from "./i18n";
 import { live, useLive } from "./live";
 import { Policies } from "./policies";
 import { User, Users } from "./users";
 import { VirtualHosts } from "./vhosts";
 
 const TITLES = {
-  vhosts: "Virtual hosts",
-  policies: "Policies",
-  users: "Users",
-  definitions: "Definitions",
-  account: "Your password",
+  vhosts: t("Virtual hosts"),
+  policies: t("Policies"),
+  users: t("Users"),
+  definitions: t("Definitions"),
+  account: t("Your password"),
 };
 
 type Tab = keyof typeof TITLES;
@@ -30,8 +31,8 @@ export function Administration({ names }: { names: string[] }) {
   const name = names[1];
   return (
     <>
-      <h1>Administration</h1>
-      <nav class="tabs" aria-label="Administration">
+      <h1>{t("Administration")}</h1>
+      <nav class="tabs" aria-label={t("Administration")}>
         {offered.map((each) => (
           <a key={each} href={name && each === tab ? link("admin", each) : linkBack("admin", each)} aria-current={each === tab ? "page" : undefined}>
             {TITLES[each]}

@@ -2,6 +2,7 @@ import { Fragment } from "preact";
 import { useEffect } from "preact/hooks";
 import { ConnectionLost } from "./banners";
 import { linkBack, useHashLocation } from "./hash-router";
+import { chooseLanguage, fromNode, language, LANGUAGES, t } from "./i18n";
 import { live, useLive } from "./live";
 import { NamespaceSwitcher, useSelectedNamespace } from "./namespace-switcher";
 import { PAGES, SECTIONS, type ConsolePage } from "./pages";
@@ -24,7 +25,7 @@ export function App() {
         {connection === "signed-out" || (live.needsUser && page.needsUser) ? (
           <SignIn />
         ) : overview === null ? (
-          connection === "connecting" && <p class="faint">Connecting…</p>
+          connection === "connecting" && <p class="faint">{t("Connecting…")}</p>
         ) : (
           <Fragment key={namespace}>{page.render(names)}</Fragment>
         )}
@@ -50,15 +51,15 @@ function Sidebar({ page }: { page: ConsolePage }) {
           document.getElementById("main")?.focus();
         }}
       >
-        Skip to content
+        {t("Skip to content")}
       </a>
       <span class="brand">Mainstay</span>
       {session !== null && <NamespaceSwitcher page={page.name} />}
       {connection !== "signed-out" && (
-        <nav aria-label="Pages">
-          {SECTIONS.map((section) => (
+        <nav aria-label={t("Pages")}>
+          {Object.entries(SECTIONS).map(([section, heading]) => (
             <Fragment key={section}>
-              {section !== "" && <span class="section">{section}</span>}
+              {section !== "" && <span class="section">{heading}</span>}
               {PAGES.filter((each) => each.section === section).map((each) => (
                 <a key={each.name} href={linkBack(each.name)} aria-current={each === page ? "page" : undefined}>
                   {each.title}
@@ -71,26 +72,32 @@ function Sidebar({ page }: { page: ConsolePage }) {
       <div class="me">
         <span class="state" role="status">
           {connection === "live" && <span class="status ok">{overview?.node}</span>}
-          {connection === "lost" && <span class="status bad">connection lost</span>}
-          {connection === "connecting" && <span class="status off">connecting</span>}
+          {connection === "lost" && <span class="status bad">{t("connection lost")}</span>}
+          {connection === "connecting" && <span class="status off">{t("connecting")}</span>}
         </span>
+        <label class="language">
+          <span class="unseen">{t("Language")}</span>
+          <select value={language} onChange={(event) => chooseLanguage(event.currentTarget.value)}>
+            {Object.entries(LANGUAGES).map(([tag, name]) => <option key={tag} value={tag} lang={tag}>{name}</option>)}
+          </select>
+        </label>
         <label class="theme">
-          <span class="unseen">Theme</span>
+          <span class="unseen">{t("Theme")}</span>
           <select value={theme} onChange={(event) => setTheme(event.currentTarget.value as Theme)}>
-            <option value="system">System</option>
-            <option value="light">Light</option>
-            <option value="dark">Dark</option>
+            <option value="system">{t("System")}</option>
+            <option value="light">{t("Light")}</option>
+            <option value="dark">{t("Dark")}</option>
           </select>
         </label>
         {session !== null && session.user !== "" && (
-          <span class="who" title={session.role.toLowerCase()}>
-            <span class="unseen">Signed in as</span> {session.user} <span class="unseen">{session.role.toLowerCase()}</span>
+          <span class="who" title={fromNode(session.role.toLowerCase())}>
+            <span class="unseen">{t("Signed in as")}</span> {session.user} <span class="unseen">{fromNode(session.role.toLowerCase())}</span>
           </span>
         )}
-        {live.needsUser && !page.needsUser && <a href="#/queues">Sign in</a>}
+        {live.needsUser && !page.needsUser && <a href="#/queues">{t("Sign in")}</a>}
         {session?.session && (
           <button type="button" onClick={() => void live.signOut()}>
-            Sign out
+            {t("Sign out")}
           </button>
         )}
       </div>

@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { api, type Overview, type Protection, type Scope } from "./api";
 import { Dialog } from "./dialog";
-import { ago, count, pluralize, dateTime, timeOfDay } from "./format";
+import { ago, count, dateTime, pluralize, timeOfDay } from "./format";
+import { reportFromNode, t, tx } from "./i18n";
 import { live, useLive, type Live } from "./live";
 import { Text } from "./text";
 import { linkWithParams } from "./hash-router";
@@ -24,20 +25,19 @@ export function NoService({ overview, namespace }: { overview: Overview; namespa
     <div class="panel notice">
       {hadServices ? (
         <p>
-          No services are currently registered.{" "}
+          {t("No services are currently registered.")}{" "}
           {last !== undefined && (
             <>
-              The last change was at {dateTime(last.atMs)}: <Text value={last.text} />.
+              {tx("The last change was at {time}: {text}.", { time: dateTime(last.atMs), text: <Text value={reportFromNode(last.text)} /> })}
             </>
           )}{" "}
-          Running applications register again automatically. For a new Spring application with the Eureka client, add
-          this property:
+          {t("Running applications register again automatically. For a new Spring application with the Eureka client, add this property:")}
         </p>
       ) : (
-        <p>No services are registered. Add this property to a Spring application with the Eureka client and start it:</p>
+        <p>{t("No services are registered. Add this property to a Spring application with the Eureka client and start it:")}</p>
       )}
       <pre tabIndex={0}>{eurekaProperty(overview, namespace)}</pre>
-      <p>It will appear here automatically.</p>
+      <p>{t("It will appear here automatically.")}</p>
     </div>
   );
 }
@@ -48,11 +48,11 @@ export function ConnectionLost({ live }: { live: Live }) {
   }
   return (
     <div class="banner bad" role="alert">
-      <strong>Connection lost.</strong>{" "}
+      <strong>{t("Connection lost.")}</strong>{" "}
       {live.lastSeenMs === 0
-        ? "The node is not responding."
-        : `The node was last seen at ${timeOfDay(live.lastSeenMs)}, ${ago(Date.now() - live.lastSeenMs)} ago. The data shown is from that time.`}{" "}
-      Retrying every second.
+        ? t("The node is not responding.")
+        : t("The node was last seen at {time}, {duration} ago. The data shown is from that time.", { time: timeOfDay(live.lastSeenMs), duration: ago(Date.now() - live.lastSeenMs) })}{" "}
+      {t("Retrying every second.")}
     </div>
   );
 }
@@ -79,28 +79,27 @@ export function ProtectionOff() {
   return (
     <>
       <p>
-        <strong>Eviction protection is off.</strong> Instances are evicted when their leases expire, even if many expire
-        at once.
+        <strong>{t("Eviction protection is off.")}</strong> {t("Instances are evicted when their leases expire, even if many expire at once.")}
       </p>
       {live.canWrite ? (
         <div class="buttons">
           <button type="button" onClick={() => setOpenDialog(true)}>
-            Turn on…
+            {t("Turn on…")}
           </button>
         </div>
       ) : (
-        <p class="faint">An operator can turn it on.</p>
+        <p class="faint">{t("An operator can turn it on.")}</p>
       )}
       {openDialog && (
         <Dialog
-          title="Turn on eviction protection"
-          action="Turn on"
+          title={t("Turn on eviction protection")}
+          action={t("Turn on")}
           close={() => setOpenDialog(false)}
           run={async () => {
             await api.protect(true);
           }}
         >
-          <p>When many instances miss their heartbeats at once, they stay registered until it is clear whether they are down.</p>
+          <p>{t("When many instances miss their heartbeats at once, they stay registered until it is clear whether they are down.")}</p>
         </Dialog>
       )}
     </>
@@ -117,27 +116,25 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
   const sinceMs = Math.min(...held.map((scope) => scope.sinceMs));
   // The global scope also counts instances of services that are not protected individually.
   const all = ofServices === missing;
+  const instances = pluralize(missing, "instance");
   const only = all && services.length === 1 ? services[0] : undefined;
   return (
     <>
       <p>
-        <strong>{pluralize(missing, "instance")} stopped sending heartbeats at once</strong>
-        {only !== undefined ? (
-          <>
-            , all in <Text value={only.name} />
-            {only.namespace !== "default" && <> in {only.namespace}</>}
-          </>
-        ) : (
-          all && services.length > 1 && `, in ${pluralize(services.length, "service")}`
-        )}
-        . Evictions have been suspended since {timeOfDay(sinceMs)}, because the cause may be a network failure.
+        <strong>
+          {only !== undefined
+            ? tx("{instances} stopped sending heartbeats at once, all in {service}.", { instances, service: <Text value={only.namespace === "default" ? only.name : t("{service} in {namespace}", { service: only.name, namespace: only.namespace })} /> })
+            : all && services.length > 1
+              ? t("{instances} stopped sending heartbeats at once, in {services}.", { instances, services: pluralize(services.length, "service") })
+              : t("{instances} stopped sending heartbeats at once.", { instances })}
+        </strong>{" "}
+        {t("Evictions have been suspended since {time}, because the cause may be a network failure.", { time: timeOfDay(sinceMs) })}
       </p>
       <p>
-        If the network has failed, repair it: the instances recover with their next heartbeat. If they are permanently
-        down, evict them.
+        {t("If the network has failed, repair it: the instances recover with their next heartbeat. If they are permanently down, evict them.")}
       </p>
       <details>
-        <summary>{services.length > 1 ? "Affected services and reason" : "Reason"}</summary>
+        <summary>{services.length > 1 ? t("Affected services and reason") : t("Reason")}</summary>
         {/* The same rule applies to the other scopes, so one explanation is enough. */}
         <p>{held[0]!.explanation}</p>
         {services.length > 0 && (
@@ -145,11 +142,11 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
             <table>
               <thead>
                 <tr>
-                  <th scope="col">Service</th>
+                  <th scope="col">{t("Service")}</th>
                   <th scope="col" class="number">
-                    Missing
+                    {t("Missing")}
                   </th>
-                  <th scope="col">Since</th>
+                  <th scope="col">{t("Since")}</th>
                 </tr>
               </thead>
               <tbody>
@@ -162,7 +159,7 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
                       {scope.namespace !== "default" && <span class="tag">{scope.namespace}</span>}
                     </th>
                     <td class="number">
-                      {count(scope.missing)} of {count(scope.expected)}
+                      {t("{count} of {total}", { count: count(scope.missing), total: count(scope.expected) })}
                     </td>
                     <td>{timeOfDay(scope.sinceMs)}</td>
                   </tr>
@@ -175,14 +172,14 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
       {live.canWrite && (
         <div class="buttons">
           <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
-            Evict instances…
+            {t("Evict instances…")}
           </button>
         </div>
       )}
       {openDialog && (
         <Dialog
-          title="Evict missing instances"
-          action="Evict"
+          title={t("Evict missing instances")}
+          action={t("Evict")}
           danger
           close={() => setOpenDialog(false)}
           run={async () => {
@@ -192,9 +189,10 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
           }}
         >
           <p>
-            {pluralize(missing, "instance")} without heartbeats will be evicted
-            {services.length > 0 && <> from {services.length === 1 ? <Text value={services[0]!.name} /> : pluralize(services.length, "service")}</>}.
-            Clients stop calling them. An instance that is still running registers again with its next heartbeat.
+            {services.length === 0
+              ? t("{instances} without heartbeats will be evicted.", { instances })
+              : tx("{instances} without heartbeats will be evicted from {services}.", { instances, services: services.length === 1 ? <Text value={services[0]!.name} /> : pluralize(services.length, "service") })}{" "}
+            {t("Clients stop calling them. An instance that is still running registers again with its next heartbeat.")}
           </p>
         </Dialog>
       )}

@@ -4,6 +4,7 @@ import { api, type Binding, type Page } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf, parseTypedLines } from "./forms";
 import { count, pluralize } from "./format";
+import { t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live } from "./live";
 import { FIRST_PAGE } from "./paging";
@@ -36,7 +37,7 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
         </h2>
         {canWrite && bind !== undefined && (
           <button type="button" onClick={() => setCreating(true)}>
-            Bind…
+            {t("Bind…")}
           </button>
         )}
       </div>
@@ -47,9 +48,9 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">{other === "source" ? "Source exchange" : "Destination"}</th>
-                <th scope="col">Routing key</th>
-                <th scope="col">Arguments</th>
+                <th scope="col">{other === "source" ? t("Source exchange") : t("Destination")}</th>
+                <th scope="col">{t("Routing key")}</th>
+                <th scope="col">{t("Arguments")}</th>
                 {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
@@ -59,10 +60,10 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
                   <th scope="row" class="name">
                     <BindingEnd vhost={vhost} binding={each} end={other} />
                   </th>
-                  <td class="name" data-label="key">{each.routingKey === "" ? <span class="faint">none</span> : <Text value={each.routingKey} />}</td>
-                  <td class={Object.keys(each.arguments).length === 0 ? "name nil" : "name"} data-label="arguments">
+                  <td class="name" data-label={t("key")}>{each.routingKey === "" ? <span class="faint">{t("none")}</span> : <Text value={each.routingKey} />}</td>
+                  <td class={Object.keys(each.arguments).length === 0 ? "name nil" : "name"} data-label={t("arguments")}>
                     {Object.keys(each.arguments).length === 0 ? (
-                      <span class="faint">none</span>
+                      <span class="faint">{t("none")}</span>
                     ) : (
                       <Text value={JSON.stringify(each.arguments)} max={1_000} />
                     )}
@@ -72,10 +73,10 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
                       <button
                         type="button"
                         class="danger"
-                        aria-label={`Remove the binding of ${plainText(each.destination)} with routing key ${plainText(each.routingKey)}`}
+                        aria-label={t("Remove the binding of {destination} with routing key {routingKey}", { destination: plainText(each.destination), routingKey: plainText(each.routingKey) })}
                         onClick={() => setRemoving(each)}
                       >
-                        Remove…
+                        {t("Remove…")}
                       </button>
                     </td>
                   )}
@@ -87,36 +88,41 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
       )}
       {bindings.found > bindings.items.length && (
         <p class="faint">
-          Showing the first {count(bindings.items.length)} of {count(bindings.found)}.
+          {t("Showing the first {count} of {total}.", { count: count(bindings.items.length), total: count(bindings.found) })}
         </p>
       )}
       {creating && bind !== undefined && <BindDialog vhost={vhost} of={bind} onResult={onResult} close={() => setCreating(false)} />}
       {removing !== null && (
         <Dialog
-          title="Remove binding"
-          action="Remove"
+          title={t("Remove binding")}
+          action={t("Remove")}
           danger
           close={() => setRemoving(null)}
           run={async () => {
             await api.unbind(vhost, removing);
-            onResult("Binding removed.");
+            onResult(t("Binding removed."));
           }}
         >
           <p>
-            The exchange <Text value={removing.source} /> will no longer route to the {removing.toExchange ? "exchange" : "queue"}{" "}
-            <Text value={removing.destination} />
-            {removing.routingKey !== "" && (
-              <>
-                {" "}
-                with routing key <Text value={removing.routingKey} />
-              </>
-            )}
-            . Messages already in queues are not affected.
+            <UnbindEffect binding={removing} /> {t("Messages already in queues are not affected.")}
           </p>
         </Dialog>
       )}
     </section>
   );
+}
+
+function UnbindEffect({ binding }: { binding: Binding }) {
+  const ends = { source: <Text value={binding.source} />, destination: <Text value={binding.destination} /> };
+  const keyed = { ...ends, key: <Text value={binding.routingKey} /> };
+  if (binding.routingKey === "") {
+    return binding.toExchange
+      ? tx("The exchange {source} will no longer route to the exchange {destination}.", ends)
+      : tx("The exchange {source} will no longer route to the queue {destination}.", ends);
+  }
+  return binding.toExchange
+    ? tx("The exchange {source} will no longer route to the exchange {destination} with routing key {key}.", keyed)
+    : tx("The exchange {source} will no longer route to the queue {destination} with routing key {key}.", keyed);
 }
 
 function BindingEnd({ vhost, binding, end }: { vhost: string; binding: Binding; end: "source" | "destination" }) {
@@ -126,7 +132,7 @@ function BindingEnd({ vhost, binding, end }: { vhost: string; binding: Binding; 
       <a href={link(isExchange ? "exchanges" : "queues", vhost, binding[end])}>
         <Text value={binding[end]} />
       </a>
-      {end === "destination" && <span class="tag">{isExchange ? "exchange" : "queue"}</span>}
+      {end === "destination" && <span class="tag">{isExchange ? t("exchange") : t("queue")}</span>}
     </>
   );
 }
@@ -141,37 +147,37 @@ function BindDialog({ vhost, of, onResult, close }: { vhost: string; of: Partial
       arguments: parseTypedLines(textOf(fields, "arguments")),
     };
     const { changed } = await api.bind(vhost, binding);
-    const ends = `The binding from ${plainText(binding.source)} to ${plainText(binding.destination)}`;
-    onResult(changed === false ? `${ends} already exists.` : `${ends} was created.`);
+    const ends = { source: plainText(binding.source), destination: plainText(binding.destination) };
+    onResult(changed === false ? t("The binding from {source} to {destination} already exists.", ends) : t("The binding from {source} to {destination} was created.", ends));
   };
   const { value: exchanges } = usePolled("names of exchanges in " + vhost, () => api.exchanges(vhost, FIRST_PAGE), 0);
   const { value: queues } = usePolled("names of queues in " + vhost, () => api.queues(vhost, FIRST_PAGE), 0);
   const names = (page: Page<{ name: string }> | null) => (page?.items ?? []).map((each) => each.name).filter((each) => each !== "");
   return (
-    <Dialog title="New binding" action="Bind" close={close} run={run}>
+    <Dialog title={t("New binding")} action={t("Bind")} close={close} run={run}>
       {of.source === undefined ? (
-        <Field label="Source exchange" name="source" required suggestions={names(exchanges)} />
+        <Field label={t("Source exchange")} name="source" required suggestions={names(exchanges)} />
       ) : (
         <p>
-          Source: exchange <Text value={of.source} />
+          {tx("Source: exchange {source}", { source: <Text value={of.source} /> })}
         </p>
       )}
       {of.destination === undefined ? (
         <div class="pairs">
-          <Choice label="Destination type" name="kind" value="queue" choices={{ queue: "queue", exchange: "exchange" }} />
-          <Field label="Destination" name="destination" required suggestions={names(queues)} />
+          <Choice label={t("Destination type")} name="kind" value="queue" choices={{ queue: t("queue"), exchange: t("exchange") }} />
+          <Field label={t("Destination")} name="destination" required suggestions={names(queues)} />
         </div>
       ) : (
         <p>
-          Destination: {of.toExchange ? "exchange" : "queue"} <Text value={of.destination} />
+          {of.toExchange ? <>{tx("Destination: exchange {destination}", { destination: <Text value={of.destination} /> })}</> : <>{tx("Destination: queue {destination}", { destination: <Text value={of.destination} /> })}</>}
         </p>
       )}
       <Field
-        label="Routing key"
+        label={t("Routing key")}
         name="routingKey"
-        note="In a topic exchange, * matches one word and # matches zero or more. Fanout and headers exchanges need no key."
+        note={t("In a topic exchange, * matches one word and # matches zero or more. Fanout and headers exchanges need no key.")}
       />
-      <Field label="Arguments" name="arguments" rows={2} placeholder="name=value, one per line; for headers exchanges" />
+      <Field label={t("Arguments")} name="arguments" rows={2} placeholder={t("name=value, one per line; for headers exchanges")} />
     </Dialog>
   );
 }

@@ -2,8 +2,9 @@ import { useState } from "preact/hooks";
 import { api, type CacheKey } from "./api";
 import { CoordinationList } from "./coordination-list";
 import { Dialog } from "./dialog";
-import { ago, count } from "./format";
+import { ago, count, pluralize } from "./format";
 import { link } from "./hash-router";
+import { fromNode, t } from "./i18n";
 import { indented } from "./json";
 import { live } from "./live";
 import { usePolled } from "./polling";
@@ -15,9 +16,11 @@ const STATUS_CLASSES: Record<CacheKey["state"], string> = { CACHED: "ok", LOADIN
 export function Caches() {
   return (
     <CoordinationList
-      noun="cache"
-      none="No caches."
-      columns={[{ title: "Cache", sort: "name" }, { title: "Keys, including expired ones", sort: "keys", number: true }]}
+      total={(n) => pluralize(n, "cache")}
+      search={t("Find a cache")}
+      noMatch={t("No cache matches the search.")}
+      none={t("No caches.")}
+      columns={[{ title: t("Cache"), sort: "name" }, { title: t("Keys, including expired ones"), sort: "keys", number: true }]}
       read={api.caches}
       row={({ name, keys }) => (
         <tr key={name}>
@@ -30,7 +33,7 @@ export function Caches() {
               <Text value={name} />
             )}
           </th>
-          <td class="number" data-label="keys">{count(keys)}</td>
+          <td class="number" data-label={t("keys")}>{count(keys)}</td>
         </tr>
       )}
     />
@@ -46,9 +49,11 @@ export function Cache({ name }: { name: string }) {
         <Text value={name} />
       </h2>
       <CoordinationList
-        noun="key"
-        none="No keys."
-        columns={[{ title: "Key", sort: "key" }, { title: "State" }, { title: "Expires in", number: true }]}
+        total={(n) => pluralize(n, "key")}
+        search={t("Find a key")}
+        noMatch={t("No key matches the search.")}
+        none={t("No keys.")}
+        columns={[{ title: t("Key"), sort: "key" }, { title: t("State") }, { title: t("Expires in"), number: true }]}
         read={(query) => api.cacheKeys(name, query)}
         row={({ key, state, expiresAtMs }) => (
           <tr key={key}>
@@ -58,9 +63,9 @@ export function Cache({ name }: { name: string }) {
               </button>
             </th>
             <td>
-              <span class={"status " + STATUS_CLASSES[state]}>{state.toLowerCase()}</span>
+              <span class={"status " + STATUS_CLASSES[state]}>{fromNode(state.toLowerCase())}</span>
             </td>
-            <td class="number" data-label="expires in">{state === "EXPIRED" ? "–" : ago(expiresAtMs - Date.now())}</td>
+            <td class="number" data-label={t("expires in")}>{state === "EXPIRED" ? "–" : ago(expiresAtMs - Date.now())}</td>
           </tr>
         )}
       />
@@ -75,11 +80,11 @@ function CachedValue({ cache, cacheKey, close }: { cache: string; cacheKey: stri
     await api.removeCacheKey(cache, cacheKey);
   };
   return (
-    <Dialog title={plainText(cacheKey)} action="Invalidate" danger run={invalidate} close={close}>
+    <Dialog title={plainText(cacheKey)} action={t("Invalidate")} danger run={invalidate} close={close}>
       {cached === null ? (
-        <p>{notFound ? "No value is cached." : problem}</p>
+        <p>{notFound ? t("No value is cached.") : problem}</p>
       ) : cached.value === null ? (
-        <p>The absence of a value is cached.</p>
+        <p>{t("The absence of a value is cached.")}</p>
       ) : (
         <Payload value={indented(cached.value) ?? cached.value} max={SHOWN_CHARACTERS} />
       )}

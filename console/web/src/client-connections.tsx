@@ -2,6 +2,7 @@ import { api, type ClientConnection } from "./api";
 import { MessagingConnections, Connection } from "./connections";
 import { ago, count, figure, pluralize } from "./format";
 import { link, linkWithParams, useHashLocation } from "./hash-router";
+import { t } from "./i18n";
 import { Pager, SortableHeading, useListControls } from "./paging";
 import { usePolled } from "./polling";
 import { ProtocolCards, TrafficWarnings } from "./protocols";
@@ -22,35 +23,35 @@ function AllConnections() {
   return (
     <>
       <div class="title">
-        <h1>Connections</h1>
+        <h1>{t("Connections")}</h1>
         {page !== null && (
           <p>
-            {pluralize(page.found, "connection")} · <a href={link("connections", "amqp")}>Messaging states and channels</a>
+            {pluralize(page.found, "connection")} · <a href={link("connections", "amqp")}>{t("Messaging states and channels")}</a>
           </p>
         )}
-        <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a client, user or address")} value={list.part.name} onInput={list.find} />
       </div>
       <TrafficWarnings warnings={page?.warnings ?? []} />
       <ProtocolCards selected={protocol} />
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.found === 0 ? (
-        <p class="panel notice">No connection matches.</p>
+        <p class="panel notice">{t("No connection matches.")}</p>
       ) : (
         <>
           <div class="panel scroll">
             <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <SortableHeading list={list} by="client">Client</SortableHeading>
-                  <SortableHeading list={list} by="protocol">Protocol</SortableHeading>
-                  <SortableHeading list={list} by="address">Address</SortableHeading>
-                  <SortableHeading list={list} by="user">User</SortableHeading>
-                  <th scope="col">Namespace or vhost</th>
-                  <SortableHeading list={list} by="node">Node</SortableHeading>
-                  <SortableHeading list={list} by="requestRate" number>Requests/s</SortableHeading>
-                  <SortableHeading list={list} by="errors" number>Errors</SortableHeading>
-                  <SortableHeading list={list} by="connectedAtMs" number>Age</SortableHeading>
+                  <SortableHeading list={list} by="client">{t("Client")}</SortableHeading>
+                  <SortableHeading list={list} by="protocol">{t("Protocol")}</SortableHeading>
+                  <SortableHeading list={list} by="address">{t("Address")}</SortableHeading>
+                  <SortableHeading list={list} by="user">{t("User")}</SortableHeading>
+                  <th scope="col">{t("Namespace or vhost")}</th>
+                  <SortableHeading list={list} by="node">{t("Node")}</SortableHeading>
+                  <SortableHeading list={list} by="requestRate" number>{t("Requests/s")}</SortableHeading>
+                  <SortableHeading list={list} by="errors" number>{t("Errors")}</SortableHeading>
+                  <SortableHeading list={list} by="connectedAtMs" number>{t("Age")}</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -77,7 +78,7 @@ function detailsOf({ reference, vhost, namespace }: ClientConnection): string | 
 function Row({ connection }: { connection: ClientConnection }) {
   const details = detailsOf(connection);
   const label = connection.client || connection.reference;
-  const name = label === "" ? <span class="faint">unnamed</span> : <Text value={label} max={40} />;
+  const name = label === "" ? <span class="faint">{t("unnamed")}</span> : <Text value={label} max={40} />;
   const scope = connection.vhost || connection.namespace;
   return (
     <tr>
@@ -86,10 +87,10 @@ function Row({ connection }: { connection: ClientConnection }) {
       <td>{connection.address}</td>
       <td>{connection.user !== "" && <Text value={connection.user} />}</td>
       <td>{scope !== "" && <Text value={scope} />}</td>
-      <td data-label="node">{connection.node}</td>
-      <td class="number" data-label="requests/s">{figure(connection.requestRate)}</td>
-      <td class={connection.errorRate > 0 ? "number bad" : "number"} data-label="errors">{count(connection.errors)}</td>
-      <td class="number" data-label="age">{ago(Date.now() - connection.connectedAtMs)}</td>
+      <td data-label={t("node")}>{connection.node}</td>
+      <td class="number" data-label={t("requests/s")}>{figure(connection.requestRate)}</td>
+      <td class={connection.errorRate > 0 ? "number bad" : "number"} data-label={t("errors")}>{count(connection.errors)}</td>
+      <td class="number" data-label={t("age")}>{ago(Date.now() - connection.connectedAtMs)}</td>
     </tr>
   );
 }

@@ -1,6 +1,7 @@
 import { link, linkBack } from "./hash-router";
 import { api, type ClientSession as SessionInfo } from "./api";
 import { count, pluralize, span } from "./format";
+import { clauses, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { SortableHeading, Pager, pageOf, useListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
@@ -24,27 +25,26 @@ export function ClientSessions() {
     timeout: (each) => each.timeoutMs,
   });
   return value.total === 0 ? (
-    <p class="panel notice">No sessions.</p>
+    <p class="panel notice">{t("No sessions.")}</p>
   ) : (
     <>
       <div class="title">
         <p>
-          {pluralize(value.total, "session")}
-          {value.total > value.items.length && `, showing the first ${count(value.items.length)}`}
+          {clauses(pluralize(value.total, "session"), value.total > value.items.length && t("showing the first {count}", { count: count(value.items.length) }))}
         </p>
-        <Search label="Find a session or client" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a session or client")} value={list.part.name} onInput={list.find} />
       </div>
       {page.found === 0 ? (
-        <p class="panel notice">No session ID or client address matches the search.</p>
+        <p class="panel notice">{t("No session ID or client address matches the search.")}</p>
       ) : (
         <>
           <div class="panel scroll">
             <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <SortableHeading list={list} by="id">Session</SortableHeading>
-                  <SortableHeading list={list} by="client">Client</SortableHeading>
-                  <SortableHeading list={list} by="timeout" number>Timeout</SortableHeading>
+                  <SortableHeading list={list} by="id">{t("Session")}</SortableHeading>
+                  <SortableHeading list={list} by="client">{t("Client")}</SortableHeading>
+                  <SortableHeading list={list} by="timeout" number>{t("Timeout")}</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -58,7 +58,7 @@ export function ClientSessions() {
                     <td class="name">
                       <Client session={each} />
                     </td>
-                    <td class="number" data-label="timeout">{span(each.timeoutMs)}</td>
+                    <td class="number" data-label={t("timeout")}>{span(each.timeoutMs)}</td>
                   </tr>
                 ))}
               </tbody>
@@ -72,7 +72,7 @@ export function ClientSessions() {
 }
 
 function Client({ session }: { session: SessionInfo }) {
-  return session.client === "" ? <span class="faint">not connected to this node</span> : <Text value={session.client} />;
+  return session.client === "" ? <span class="faint">{t("not connected to this node")}</span> : <Text value={session.client} />;
 }
 
 /** Shows a session with its ephemeral znodes and watches. */
@@ -81,11 +81,11 @@ export function ClientSession({ id }: { id: string }) {
   return (
     <>
       <a class="up" href={linkBack("coordination", "sessions")}>
-        All sessions
+        {t("All sessions")}
       </a>
-      <h2>Session {id}</h2>
+      <h2>{tx("Session {id}", { id })}</h2>
       {notFound ? (
-        <p class="panel notice">This session has ended. Its ephemeral znodes were deleted and its locks released.</p>
+        <p class="panel notice">{t("This session has ended. Its ephemeral znodes were deleted and its locks released.")}</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
@@ -93,22 +93,22 @@ export function ClientSession({ id }: { id: string }) {
           <>
             <dl class="panel details connection">
               <div>
-                <dt>Client</dt>
+                <dt>{t("Client")}</dt>
                 <dd>
                   <Client session={session} />
                 </dd>
               </div>
               <div>
-                <dt>Timeout</dt>
+                <dt>{t("Timeout")}</dt>
                 <dd>{span(session.timeoutMs)}</dd>
               </div>
               <div>
-                <dt>Total connections</dt>
+                <dt>{t("Total connections")}</dt>
                 <dd>{count(session.connections)}</dd>
               </div>
             </dl>
-            <Paths title="Ephemeral znodes" total={session.znodeCount} paths={session.znodes} none="None." />
-            <Paths title="Watches on this node" total={session.watchCount} paths={session.watches} none="None." />
+            <Paths title={t("Ephemeral znodes")} total={session.znodeCount} paths={session.znodes} none={t("None.")} />
+            <Paths title={t("Watches on this node")} total={session.watchCount} paths={session.watches} none={t("None.")} />
           </>
         )
       )}
@@ -142,7 +142,7 @@ function Paths({ title, total, paths, none }: { title: string; total: number; pa
           </table>
         </div>
       )}
-      {total > paths.length && <p class="faint">Showing the first {count(paths.length)}.</p>}
+      {total > paths.length && <p class="faint">{t("Showing the first {count}.", { count: count(paths.length) })}</p>}
     </section>
   );
 }

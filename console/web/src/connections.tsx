@@ -2,7 +2,8 @@ import { useState } from "preact/hooks";
 import { link, linkBack } from "./hash-router";
 import { api, type Channel, type Connection as ConnectionInfo, type ConnectionDetails } from "./api";
 import { Dialog } from "./dialog";
-import { ago, bytes, count, pluralize, dateTime } from "./format";
+import { ago, bytes, count, dateTime, pluralize, rateOf } from "./format";
+import { clauses, fromNode, t } from "./i18n";
 import { usePolled } from "./polling";
 import { TrafficWarnings } from "./protocols";
 import { live, useLive } from "./live";
@@ -20,35 +21,35 @@ export function MessagingConnections() {
   return (
     <>
       <a class="up" href={linkBack("connections")}>
-        All connections
+        {t("All connections")}
       </a>
       <div class="title">
-        <h1>Messaging connections</h1>
+        <h1>{t("Messaging connections")}</h1>
         {page !== null && <p>{pluralize(page.total, "connection")}</p>}
-        <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a client, user or address")} value={list.part.name} onInput={list.find} />
       </div>
       <TrafficWarnings warnings={page?.warnings ?? []} />
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (
-        <p class="panel notice">No messaging client is connected.</p>
+        <p class="panel notice">{t("No messaging client is connected.")}</p>
       ) : page.found === 0 ? (
-        <p class="panel notice">No client, user or address matches the search.</p>
+        <p class="panel notice">{t("No client, user or address matches the search.")}</p>
       ) : (
         <>
           <div class="panel scroll">
             <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <SortableHeading list={list} by="name">Client</SortableHeading>
-                  <SortableHeading list={list} by="user">User</SortableHeading>
-                  <th scope="col">Virtual host</th>
-                  <th scope="col">Protocol</th>
-                  <th scope="col">State</th>
-                  <SortableHeading list={list} by="channels" number>Channels</SortableHeading>
-                  <th scope="col" class="number">From client</th>
-                  <th scope="col" class="number">To client</th>
-                  <SortableHeading list={list} by="connectedAtMs" number>Age</SortableHeading>
+                  <SortableHeading list={list} by="name">{t("Client")}</SortableHeading>
+                  <SortableHeading list={list} by="user">{t("User")}</SortableHeading>
+                  <th scope="col">{t("Virtual host")}</th>
+                  <th scope="col">{t("Protocol")}</th>
+                  <th scope="col">{t("State")}</th>
+                  <SortableHeading list={list} by="channels" number>{t("Channels")}</SortableHeading>
+                  <th scope="col" class="number">{t("From client")}</th>
+                  <th scope="col" class="number">{t("To client")}</th>
+                  <SortableHeading list={list} by="connectedAtMs" number>{t("Age")}</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -66,7 +67,7 @@ export function MessagingConnections() {
 }
 
 function State({ state }: { state: string }) {
-  return <span class={`status ${KINDS[state] ?? "off"}`}>{state}</span>;
+  return <span class={`status ${KINDS[state] ?? "off"}`}>{fromNode(state)}</span>;
 }
 
 function Row({ connection }: { connection: ConnectionInfo }) {
@@ -77,8 +78,7 @@ function Row({ connection }: { connection: ConnectionInfo }) {
           <Text value={connection.client || connection.name} />
         </a>
         <div class="faint">
-          {connection.name}
-          {connection.node !== "" && `, node ${connection.node}`}
+          {clauses(connection.name, connection.node !== "" && t("node {node}", { node: connection.node }))}
         </div>
       </th>
       <td>
@@ -91,10 +91,10 @@ function Row({ connection }: { connection: ConnectionInfo }) {
       <td>
         <State state={connection.state} />
       </td>
-      <td class="number" data-label="channels">{count(connection.channels)}</td>
-      <td class="number" data-label="from client">{bytes(connection.bytesInRate)}/s</td>
-      <td class="number" data-label="to client">{bytes(connection.bytesOutRate)}/s</td>
-      <td class="number" data-label="age">{ago(Date.now() - connection.connectedAtMs)}</td>
+      <td class="number" data-label={t("channels")}>{count(connection.channels)}</td>
+      <td class="number" data-label={t("from client")}>{rateOf(bytes(connection.bytesInRate))}</td>
+      <td class="number" data-label={t("to client")}>{rateOf(bytes(connection.bytesOutRate))}</td>
+      <td class="number" data-label={t("age")}>{ago(Date.now() - connection.connectedAtMs)}</td>
     </tr>
   );
 }
@@ -110,10 +110,10 @@ export function Connection({ id }: { id: string }) {
   return (
     <>
       <a class="up" href={linkBack("connections")}>
-        All connections
+        {t("All connections")}
       </a>
       <div class="title">
-        <h1>{connection === null ? "Connection" : <Text value={connection.client || connection.name} />}</h1>
+        <h1>{connection === null ? t("Connection") : <Text value={connection.client || connection.name} />}</h1>
         {connection !== null && !notFound && (
           <p>
             <State state={connection.state} />
@@ -122,35 +122,35 @@ export function Connection({ id }: { id: string }) {
         {connection !== null && canWrite && (
           <div class="buttons">
             <button type="button" class="danger" onClick={() => setClosing(0)}>
-              Close connection…
+              {t("Close connection…")}
             </button>
           </div>
         )}
       </div>
       {notFound ? (
-        <p class="panel notice">This connection is closed.</p>
+        <p class="panel notice">{t("This connection is closed.")}</p>
       ) : (
         connection !== null && (
           <>
             <Details connection={connection} />
             <h2>
-              Channels<small>{count(connection.channelItems.length)}</small>
+              {t("Channels")}<small>{count(connection.channelItems.length)}</small>
             </h2>
             {connection.channelItems.length === 0 ? (
-              <p class="panel notice">No channels.</p>
+              <p class="panel notice">{t("No channels.")}</p>
             ) : (
               <div class="panel scroll">
                 <table class="channels">
                   <thead>
                     <tr>
-                      <th scope="col" class="number">Channel</th>
-                      <th scope="col">Consumers</th>
-                      <th scope="col">Mode</th>
-                      <th scope="col" class="number">Prefetch</th>
-                      <th scope="col" class="number">Unacked</th>
-                      <th scope="col" class="number">Unconfirmed</th>
-                      <th scope="col" class="number">Published</th>
-                      <th scope="col" class="number">Delivered</th>
+                      <th scope="col" class="number">{t("Channel")}</th>
+                      <th scope="col">{t("Consumers")}</th>
+                      <th scope="col">{t("Mode")}</th>
+                      <th scope="col" class="number">{t("Prefetch")}</th>
+                      <th scope="col" class="number">{t("Unacked")}</th>
+                      <th scope="col" class="number">{t("Unconfirmed")}</th>
+                      <th scope="col" class="number">{t("Published")}</th>
+                      <th scope="col" class="number">{t("Delivered")}</th>
                       {canWrite && <th scope="col">{""}</th>}
                     </tr>
                   </thead>
@@ -167,7 +167,7 @@ export function Connection({ id }: { id: string }) {
                 </table>
               </div>
             )}
-            <h2>Client properties</h2>
+            <h2>{t("Client properties")}</h2>
             <div class="panel">
               <FieldTable fields={connection.clientProperties} />
             </div>
@@ -176,8 +176,8 @@ export function Connection({ id }: { id: string }) {
       )}
       {closing !== null && connection !== null && (
         <Dialog
-          title={closing === 0 ? "Close connection" : `Close channel ${closing}`}
-          action="Close"
+          title={closing === 0 ? t("Close connection") : t("Close channel {closing}", { closing })}
+          action={t("Close")}
           danger
           close={() => setClosing(null)}
           run={async () => {
@@ -186,10 +186,8 @@ export function Connection({ id }: { id: string }) {
         >
           <p>
             {closing === 0
-              ? `${pluralize(connection.channels, "channel")} will be closed with the connection`
-              : "The connection stays open. The channel's consumers will be cancelled"}
-            , and unacked messages will be requeued. Many
-            clients {closing === 0 ? "reconnect" : "reopen the channel"} automatically.
+              ? t("{channels} will be closed with the connection, and unacked messages will be requeued. Many clients reconnect automatically.", { channels: pluralize(connection.channels, "channel") })
+              : t("The connection stays open. The channel's consumers will be cancelled, and unacked messages will be requeued. Many clients reopen the channel automatically.")}
           </p>
         </Dialog>
       )}
@@ -200,17 +198,17 @@ export function Connection({ id }: { id: string }) {
 function Details({ connection }: { connection: ConnectionDetails }) {
   return (
     <dl class="panel details connection">
-      <Detail name="Address" value={connection.name} />
-      {connection.node !== "" && <Detail name="Node" value={connection.node} />}
-      <Detail name="User" value={connection.user} />
-      <Detail name="Virtual host" value={connection.vhost} />
-      <Detail name="Connected" value={`${dateTime(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
-      <Detail name="Protocol" value={connection.protocol + (connection.tls ? " over TLS" : "")} />
-      <Detail name="Auth mechanism" value={connection.authMechanism} />
-      <Detail name="Heartbeat" value={connection.heartbeatSeconds === 0 ? "none" : `every ${connection.heartbeatSeconds} s`} />
-      <Detail name="Max frame size" value={bytes(connection.frameMax)} />
-      <Detail name="From client" value={`${bytes(connection.bytesIn)}, ${bytes(connection.bytesInRate)}/s`} />
-      <Detail name="To client" value={`${bytes(connection.bytesOut)}, ${bytes(connection.bytesOutRate)}/s`} />
+      <Detail name={t("Address")} value={connection.name} />
+      {connection.node !== "" && <Detail name={t("Node")} value={connection.node} />}
+      <Detail name={t("User")} value={connection.user} />
+      <Detail name={t("Virtual host")} value={connection.vhost} />
+      <Detail name={t("time|Connected")} value={`${dateTime(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
+      <Detail name={t("Protocol")} value={connection.tls ? t("{protocol} over TLS", { protocol: connection.protocol }) : connection.protocol} />
+      <Detail name={t("Auth mechanism")} value={connection.authMechanism} />
+      <Detail name={t("Heartbeat")} value={connection.heartbeatSeconds === 0 ? t("none") : t("every {heartbeatSeconds} s", { heartbeatSeconds: connection.heartbeatSeconds })} />
+      <Detail name={t("Max frame size")} value={bytes(connection.frameMax)} />
+      <Detail name={t("From client")} value={`${bytes(connection.bytesIn)}, ${rateOf(bytes(connection.bytesInRate))}`} />
+      <Detail name={t("To client")} value={`${bytes(connection.bytesOut)}, ${rateOf(bytes(connection.bytesOutRate))}`} />
     </dl>
   );
 }
@@ -233,7 +231,7 @@ function ChannelRow({ vhost, channel, close }: { vhost: string; channel: Channel
       <td class="number">{channel.number}</td>
       <td class="name">
         {channel.consumerItems.length === 0 ? (
-          <span class="faint">none</span>
+          <span class="faint">{t("none")}</span>
         ) : (
           channel.consumerItems.slice(0, 20).map((each, at) => (
             <div key={at}>
@@ -246,18 +244,18 @@ function ChannelRow({ vhost, channel, close }: { vhost: string; channel: Channel
             </div>
           ))
         )}
-        {channel.consumerItems.length > 20 && <div class="faint">and {count(channel.consumerItems.length - 20)} more</div>}
+        {channel.consumerItems.length > 20 && <div class="faint">{t("and {count} more", { count: count(channel.consumerItems.length - 20) })}</div>}
       </td>
-      <td>{[channel.confirm && "confirms", channel.transactional && "transactions"].filter(Boolean).join(", ") || "–"}</td>
-      <td class="number">{prefetch === 0 ? "no limit" : count(prefetch)}</td>
+      <td>{[channel.confirm && t("confirms"), channel.transactional && t("transactions")].filter(Boolean).join(", ") || "–"}</td>
+      <td class="number">{prefetch === 0 ? t("no limit") : count(prefetch)}</td>
       <td class="number">{count(channel.unacked)}</td>
       <td class="number">{count(channel.unconfirmed)}</td>
       <td class="number">{count(channel.published)}</td>
       <td class="number">{count(channel.delivered)}</td>
       {close !== null && (
         <td>
-          <button type="button" class="danger" aria-label={`Close channel ${channel.number}`} onClick={close}>
-            Close…
+          <button type="button" class="danger" aria-label={t("Close channel {number}", { number: channel.number })} onClick={close}>
+            {t("Close…")}
           </button>
         </td>
       )}

@@ -2,7 +2,8 @@ import { useRef, useState } from "preact/hooks";
 import { link, linkBack } from "./hash-router";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { ago, count } from "./format";
+import { ago, count, pluralize } from "./format";
+import { fromNode, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { pageOf, useListControls, useScrollToTop } from "./paging";
@@ -27,28 +28,28 @@ export function lagColumns<T extends { lag: number; lagMs: number }>(hasLag: (it
   const cell = (item: T, value: number, format: (n: number) => string) =>
     value < 0 || !hasLag(item) ? <span class="faint">–</span> : <span class={item.lagMs >= HIGH_LAG_MS ? "lagging" : ""}>{format(value)}</span>;
   return [
-    { title: "Lag", sort: "lag", kind: "number", cell: (each) => cell(each, each.lag, count) },
-    { title: "Time lag", sort: "lagMs", kind: "number", cell: (each) => cell(each, each.lagMs, ago) },
+    { title: t("Lag"), sort: "lag", kind: "number", cell: (each) => cell(each, each.lag, count) },
+    { title: t("Time lag"), sort: "lagMs", kind: "number", cell: (each) => cell(each, each.lagMs, ago) },
   ];
 }
 
 function stateOf({ state }: { state: string }) {
-  return <span class={"status " + (/^stable$/i.test(state) ? "ok" : /^(empty|dead)$/i.test(state) ? "off" : "warn")}>{state}</span>;
+  return <span class={"status " + (/^stable$/i.test(state) ? "ok" : /^(empty|dead)$/i.test(state) ? "off" : "warn")}>{fromNode(state)}</span>;
 }
 
 const COLUMNS: Column<GroupSummary>[] = [
-  { title: "Group", sort: "name", kind: "name", cell: (each) => <RowLink href={link("topics", "groups", each.name)} name={each.name} /> },
-  { title: "State", sort: "state", cell: stateOf },
-  { title: "Protocol", sort: "protocol", cell: (each) => each.protocol },
-  { title: "Topics", kind: "name", cell: (each) => each.topics.length > 0 && <Text value={each.topics.join(", ")} max={80} /> },
-  { title: "Members", sort: "members", kind: "number", cell: (each) => (each.members < 0 ? "–" : count(each.members)) },
+  { title: t("consumers|Group"), sort: "name", kind: "name", cell: (each) => <RowLink href={link("topics", "groups", each.name)} name={each.name} /> },
+  { title: t("State"), sort: "state", cell: stateOf },
+  { title: t("Protocol"), sort: "protocol", cell: (each) => each.protocol },
+  { title: t("Topics"), kind: "name", cell: (each) => each.topics.length > 0 && <Text value={each.topics.join(", ")} max={80} /> },
+  { title: t("Members"), sort: "members", kind: "number", cell: (each) => (each.members < 0 ? "–" : count(each.members)) },
   ...lagColumns<GroupSummary>(),
 ];
 
 /** Lists all consumer groups, or those of one topic with their lag in it. */
 export function Groups({ topic = "" }: { topic?: string }) {
-  const empty = topic === "" ? "No consumer groups. A group appears when a consumer with a group.id reads a topic." : "No consumer group has committed an offset in this topic.";
-  return <PolledList noun="consumer group" read={(query) => topicApi.groups(query, topic)} columns={COLUMNS} keyOf={(each) => each.name} empty={empty} />;
+  const empty = topic === "" ? t("No consumer groups. A group appears when a consumer with a group.id reads a topic.") : t("No consumer group has committed an offset in this topic.");
+  return <PolledList total={(n) => pluralize(n, "consumer group")} search={t("Find consumer groups")} noMatch={t("No consumer group matches the search.")} read={(query) => topicApi.groups(query, topic)} columns={COLUMNS} keyOf={(each) => each.name} empty={empty} />;
 }
 
 /** Shows a consumer group's offsets, lag and members. */
@@ -66,18 +67,18 @@ export function Group({ name }: { name: string }) {
   const offsetSamples = useRateSamples(total((each) => each.offset), group);
   return (
     <div class="listing">
-      <ResourceHeading name={name} up={linkBack("topics", "groups")} upLabel="All consumer groups">
+      <ResourceHeading name={name} up={linkBack("topics", "groups")} upLabel={t("All consumer groups")}>
         {group !== null && !notFound && live.canWrite && (
           <>
-            {group.positions.length > 0 && <button type="button" onClick={() => setOpenDialog(true)}>Reset offsets…</button>}
-            <button type="button" class="danger" onClick={() => setDeleting(true)}>Delete…</button>
+            {group.positions.length > 0 && <button type="button" onClick={() => setOpenDialog(true)}>{t("Reset offsets…")}</button>}
+            <button type="button" class="danger" onClick={() => setDeleting(true)}>{t("Delete…")}</button>
           </>
         )}
       </ResourceHeading>
       {isDeleting && (
         <Dialog
-          title={"Delete group " + plainText(name)}
-          action="Delete"
+          title={t("Delete group {name}", { name: plainText(name) })}
+          action={t("Delete")}
           danger
           close={() => setDeleting(false)}
           run={async () => {
@@ -85,20 +86,20 @@ export function Group({ name }: { name: string }) {
             location.hash = link("topics", "groups");
           }}
         >
-          <p>Its committed offsets will be deleted. Stop its members first.</p>
+          <p>{t("Its committed offsets will be deleted. Stop its members first.")}</p>
         </Dialog>
       )}
       <StatusMessage text={statusText} />
       {notFound ? (
-        <p class="panel notice">This group does not exist.</p>
+        <p class="panel notice">{t("This group does not exist.")}</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
         group !== null && (
           <>
             <div class="plots">
-              <Plot title="Lag" hint="Records that the group has not read yet" history={lagSamples} value={(s) => s.figure} format={count} minScale={10} />
-              <Plot title="Consumed" hint="Rate at which the committed offsets advance" history={offsetSamples} value={(s) => s.perS} format={perSecond} minScale={1} />
+              <Plot title={t("Lag")} hint={t("Records that the group has not read yet")} history={lagSamples} value={(s) => s.figure} format={count} minScale={10} />
+              <Plot title={t("Consumed")} hint={t("Rate at which the committed offsets advance")} history={offsetSamples} value={(s) => s.perS} format={perSecond} minScale={1} />
             </div>
             <Offsets group={group} />
             <Members group={group} />
@@ -111,21 +112,21 @@ export function Group({ name }: { name: string }) {
 }
 
 const OFFSET_COLUMNS: Column<CommittedOffset>[] = [
-  { title: "Topic", sort: "topic", kind: "name", cell: (each) => <a href={link("topics", "topics", each.topic)}><Text value={each.topic} /></a> },
-  { title: "Partition", kind: "number", cell: (each) => each.partition },
+  { title: t("Topic"), sort: "topic", kind: "name", cell: (each) => <a href={link("topics", "topics", each.topic)}><Text value={each.topic} /></a> },
+  { title: t("Partition"), kind: "number", cell: (each) => each.partition },
   {
-    title: "Committed offset",
+    title: t("Committed offset"),
     kind: "number",
-    cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title="Show the unread records">{count(each.offset)}</a> : count(each.offset)),
+    cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title={t("Show the unread records")}>{count(each.offset)}</a> : count(each.offset)),
   },
-  { title: "End offset", kind: "number", cell: (each) => (each.end < 0 ? <span class="status bad">unavailable</span> : count(each.end)) },
+  { title: t("End offset"), kind: "number", cell: (each) => (each.end < 0 ? <span class="status bad">{t("unavailable")}</span> : count(each.end)) },
   ...lagColumns<CommittedOffset>(),
 ];
 
 function Offsets({ group }: { group: GroupDetails }) {
   const list = useListControls("topic");
   if (group.positions.length === 0) {
-    return <p class="panel notice">The group has no committed offsets.</p>;
+    return <p class="panel notice">{t("The group has no committed offsets.")}</p>;
   }
   const page = pageOf(group.positions, list.part, () => [], { topic: (each) => each.topic, lag: (each) => each.lag, lagMs: (each) => each.lagMs });
   return <DataTable page={page} list={list} columns={OFFSET_COLUMNS} keyOf={(each) => each.topic + "/" + each.partition} />;
@@ -134,17 +135,17 @@ function Offsets({ group }: { group: GroupDetails }) {
 function Members({ group }: { group: GroupDetails }) {
   return (
     <>
-      <h2>Members</h2>
+      <h2>{t("Members")}</h2>
       {group.members.length === 0 ? (
-        <p class="panel notice">The group has no active members.</p>
+        <p class="panel notice">{t("The group has no active members.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">Client</th>
-                <th scope="col">Address</th>
-                <th scope="col">Member ID</th>
+                <th scope="col">{t("Client")}</th>
+                <th scope="col">{t("Address")}</th>
+                <th scope="col">{t("Member ID")}</th>
               </tr>
             </thead>
             <tbody>
@@ -153,10 +154,10 @@ function Members({ group }: { group: GroupDetails }) {
                   <th scope="row" class="name">
                     <Text value={each.client} />
                   </th>
-                  <td data-label="address">
+                  <td data-label={t("address")}>
                     <Text value={each.host} />
                   </td>
-                  <td class="name" data-label="id">
+                  <td class="name" data-label={t("id")}>
                     <Text value={each.id} />
                   </td>
                 </tr>
@@ -184,22 +185,22 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
     return (
       <Dialog
         key="move"
-        title={"Reset offsets of " + plainText(group.name)}
-        action="Reset"
+        title={t("Reset offsets of {name}", { name: plainText(group.name) })}
+        action={t("Reset")}
         danger
         close={close}
         run={async () => {
           await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
-          onResult(`The offsets of ${plainText(group.name)} in ${plainText(plan.topic)} were reset.`);
+          onResult(t("The offsets of {name} in {topic} were reset.", { name: plainText(group.name), topic: plainText(plan.topic) }));
         }}
       >
         <p>
-          Topic <Text value={plan.topic} />:
+          {tx("Topic {topic}:", { topic: <Text value={plan.topic} /> })}
         </p>
         <ul>
           {plan.reset.partitions.map((each) => (
             <li key={each.partition}>
-              partition {each.partition}: from {count(each.from)} to {count(each.to)}
+              {t("partition {partition}: from {from} to {to}", { partition: each.partition, from: count(each.from), to: count(each.to) })}
             </li>
           ))}
         </ul>
@@ -209,8 +210,8 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
   return (
     <Dialog
       key="plan"
-      title={"Reset offsets of " + plainText(group.name)}
-      action="Preview"
+      title={t("Reset offsets of {name}", { name: plainText(group.name) })}
+      action={t("Preview")}
       close={() => {
         if (!planned.current) {
           close();
@@ -224,14 +225,14 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
         setPlan({ topic, to, reset });
       }}
     >
-      <Choice label="Topic" name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plainText(each)]))} />
+      <Choice label={t("Topic")} name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plainText(each)]))} />
       <Field
-        label="Reset to"
+        label={t("Reset to")}
         name="to"
         value="earliest"
         suggestions={["earliest", "latest"]}
         required
-        note="earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Stop the group's members first."
+        note={t("earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Stop the group's members first.")}
       />
     </Dialog>
   );

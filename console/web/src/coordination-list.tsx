@@ -1,6 +1,5 @@
 import type { ComponentChildren } from "preact";
 import type { ListQuery, Page } from "./api";
-import { pluralize } from "./format";
 import { Pager, SortableHeading, useListControls } from "./paging";
 import { usePolled } from "./polling";
 import { Search, onRowKeyDown } from "./search";
@@ -8,7 +7,11 @@ import { Search, onRowKeyDown } from "./search";
 const POLL_INTERVAL_MS = 1_000;
 
 interface Props<T> {
-  noun: string;
+  /** Formats the number of items. */
+  total: (n: number) => string;
+  /** The label of the search field. */
+  search: string;
+  noMatch: string;
   /** The message for an empty list. */
   none: string;
   /** The first column gives the default order. */
@@ -18,19 +21,19 @@ interface Props<T> {
 }
 
 /** A list that the node searches, sorts and pages. */
-export function CoordinationList<T>({ noun, none, columns, read, row }: Props<T>) {
+export function CoordinationList<T>({ total, search, noMatch, none, columns, read, row }: Props<T>) {
   const list = useListControls(columns[0]?.sort ?? "");
-  const { value: page, problem } = usePolled(noun + JSON.stringify(list.part), () => read(list.part), 0, POLL_INTERVAL_MS);
+  const { value: page, problem } = usePolled(search + JSON.stringify(list.part), () => read(list.part), 0, POLL_INTERVAL_MS);
   return (
     <>
       <div class="coordination-bar">
-        <span class="faint">{page !== null && pluralize(page.total, noun)}</span>
-        <Search label={"Find a " + noun} value={list.part.name} onInput={list.find} />
+        <span class="faint">{page !== null && total(page.total)}</span>
+        <Search label={search} value={list.part.name} onInput={list.find} />
       </div>
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.found === 0 ? (
-        <p class="panel notice">{page.total === 0 ? none : `No ${noun} matches the search.`}</p>
+        <p class="panel notice">{page.total === 0 ? none : noMatch}</p>
       ) : (
         <>
           <div class="panel scroll">

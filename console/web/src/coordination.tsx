@@ -1,10 +1,11 @@
 import { Cache, Caches } from "./caches";
 import { ClientSession, ClientSessions } from "./client-sessions";
 import { link } from "./hash-router";
+import { t } from "./i18n";
 import { Counters, Locks } from "./locks";
 import { Znodes } from "./znodes";
 
-const TABS = { znodes: "Znodes", sessions: "Sessions", locks: "Locks", counters: "Counters", caches: "Caches" };
+const TABS = { znodes: t("Znodes"), sessions: t("Sessions"), locks: t("Locks"), counters: t("Counters"), caches: t("Caches") };
 
 /** Shows znodes, sessions, locks, counters and caches. */
 export function Coordination({ names }: { names: string[] }) {
@@ -13,9 +14,9 @@ export function Coordination({ names }: { names: string[] }) {
   return (
     <>
       <div class="title">
-        <h1>Coordination</h1>
+        <h1>{t("Coordination")}</h1>
       </div>
-      <nav class="tabs" aria-label="Coordination">
+      <nav class="tabs" aria-label={t("Coordination")}>
         {Object.entries(TABS).map(([name, title]) => (
           <a key={name} href={link("coordination", name)} aria-current={name === shown ? "page" : undefined}>
             {title}

@@ -1,4 +1,5 @@
 import { type Column, DataTable } from "./data-table";
+import { t } from "./i18n";
 import { useListControls } from "./paging";
 
 interface Props<T> {
@@ -21,10 +22,10 @@ export function CursorTable<T>({ page: { items, cursor }, columns, empty, cursor
         <DataTable page={{ items, page: 1, pages: 1, total: items.length, found: items.length }} list={list} columns={columns} keyOf={(item) => items.indexOf(item)} />
       )}
       {(cursors.length > 0 || cursor !== undefined) && (
-        <nav class="pager" aria-label="Pagination">
-          <button type="button" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(1))}>Previous</button>
-          <span>Page {cursors.length + 1}</span>
-          <button type="button" disabled={cursor === undefined} onClick={() => setCursors([cursor ?? "0", ...cursors])}>Next</button>
+        <nav class="pager" aria-label={t("Pagination")}>
+          <button type="button" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(1))}>{t("Previous")}</button>
+          <span>{t("Page {value}", { value: cursors.length + 1 })}</span>
+          <button type="button" disabled={cursor === undefined} onClick={() => setCursors([cursor ?? "0", ...cursors])}>{t("Next")}</button>
         </nav>
       )}
     </>

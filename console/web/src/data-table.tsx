@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import type { ListQuery, Page } from "./api";
-import { pluralize } from "./format";
+import { t } from "./i18n";
 import { type ListControls, Pager, SortableHeading, useListControls } from "./paging";
 import { usePolled } from "./polling";
 import { Search, onRowKeyDown } from "./search";
@@ -35,7 +35,7 @@ export function DataTable<T>({ page, list, columns, keyOf }: TableProps<T>) {
             <tr>
               {columns.map(({ title, sort, kind }) =>
                 sort === undefined ? (
-                  <th key={title} scope="col" class={kind === "number" ? kind : ""}>{title || <span class="unseen">Actions</span>}</th>
+                  <th key={title} scope="col" class={kind === "number" ? kind : ""}>{title || <span class="unseen">{t("Actions")}</span>}</th>
                 ) : (
                   <SortableHeading key={title} list={list} by={sort} number={kind === "number"}>{title}</SortableHeading>
                 ),
@@ -63,8 +63,11 @@ export function DataTable<T>({ page, list, columns, keyOf }: TableProps<T>) {
 }
 
 interface ListProps<T> extends Pick<TableProps<T>, "columns" | "keyOf"> {
-  /** The singular name of an item. */
-  noun: string;
+  /** Formats the number of items. */
+  total: (n: number) => string;
+  /** The label of the search field. */
+  search: string;
+  noMatch: string;
   read: (query: ListQuery) => Promise<Page<T>>;
   /** Increases when the list is known to have changed. */
   epoch?: number;
@@ -74,14 +77,14 @@ interface ListProps<T> extends Pick<TableProps<T>, "columns" | "keyOf"> {
 }
 
 /** A list that the node filters, sorts and pages. It is sorted by its first column by default. */
-export function PolledList<T>({ noun, read, epoch = 0, empty, columns, keyOf, children }: ListProps<T>) {
+export function PolledList<T>({ total, search, noMatch, read, epoch = 0, empty, columns, keyOf, children }: ListProps<T>) {
   const list = useListControls(columns[0]?.sort ?? "");
-  const { value: page, problem } = usePolled(noun + JSON.stringify(list.part), () => read(list.part), epoch, POLL_INTERVAL_MS);
+  const { value: page, problem } = usePolled(search + JSON.stringify(list.part), () => read(list.part), epoch, POLL_INTERVAL_MS);
   return (
     <>
       <div class="title toolbar">
-        <p>{page !== null && pluralize(page.total, noun)}</p>
-        <Search label={`Find ${noun}s`} value={list.part.name} onInput={list.find} />
+        <p>{page !== null && total(page.total)}</p>
+        <Search label={search} value={list.part.name} onInput={list.find} />
         {children}
       </div>
       {problem !== "" ? (
@@ -89,7 +92,7 @@ export function PolledList<T>({ noun, read, epoch = 0, empty, columns, keyOf, ch
       ) : page === null ? null : page.found > 0 ? (
         <DataTable page={page} list={list} columns={columns} keyOf={keyOf} />
       ) : (
-        <div class="panel notice list">{page.total === 0 ? empty : `No ${noun} matches the search.`}</div>
+        <div class="panel notice list">{page.total === 0 ? empty : noMatch}</div>
       )}
     </>
   );

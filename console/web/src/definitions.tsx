@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api, type ImportResult } from "./api";
 import { Dialog, errorMessage } from "./dialog";
 import { bytes, count, pluralize } from "./format";
+import { t, tx } from "./i18n";
 import { live } from "./live";
 import { saveFile } from "./save-file";
 import { Text } from "./text";
@@ -23,8 +24,7 @@ export function Definitions() {
   return (
     <>
       <p class="lead">
-        A definitions file contains users, virtual hosts, permissions, policies, exchanges, queues and bindings in
-        RabbitMQ's format. It does not contain messages or the registry.
+        {t("A definitions file contains users, virtual hosts, permissions, policies, exchanges, queues and bindings in RabbitMQ's format. It does not contain messages or the registry.")}
       </p>
       {problem !== "" && (
         <p class="bad" role="alert">
@@ -32,20 +32,20 @@ export function Definitions() {
         </p>
       )}
       <div class="columns">
-        <section class="panel plain-form" aria-label="Export">
-          <h2>Export</h2>
-          <p>The file contains password hashes. Protect it like a password.</p>
+        <section class="panel plain-form" aria-label={t("Export")}>
+          <h2>{t("Export")}</h2>
+          <p>{t("The file contains password hashes. Protect it like a password.")}</p>
           <div class="buttons">
             <button type="button" onClick={() => void save()}>
-              Download file
+              {t("Download file")}
             </button>
           </div>
         </section>
-        <section class="panel plain-form" aria-label="Import">
-          <h2>Import</h2>
-          <p>Accepts a file from RabbitMQ or Mainstay. Its items are created or updated; nothing is deleted.</p>
+        <section class="panel plain-form" aria-label={t("Import")}>
+          <h2>{t("Import")}</h2>
+          <p>{t("Accepts a file from RabbitMQ or Mainstay. Its items are created or updated; nothing is deleted.")}</p>
           <label>
-            <span>File</span>
+            <span>{t("File")}</span>
             <input
               type="file"
               name="definitions"
@@ -62,8 +62,8 @@ export function Definitions() {
       {loaded !== null && <ImportSummary loaded={loaded} />}
       {file !== null && (
         <Dialog
-          title="Import definitions"
-          action="Import"
+          title={t("Import definitions")}
+          action={t("Import")}
           danger
           close={() => setFile(null)}
           run={async () => {
@@ -71,8 +71,7 @@ export function Definitions() {
           }}
         >
           <p>
-            <Text value={file.name} />, {bytes(file.size)}. The file overwrites the passwords and permissions of
-            existing users, and the settings of existing policies, that have the same names.
+            {tx("{name}, {size}. The file overwrites the passwords and permissions of existing users, and the settings of existing policies, that have the same names.", { name: <Text value={file.name} />, size: bytes(file.size) })}
           </p>
         </Dialog>
       )}
@@ -82,12 +81,12 @@ export function Definitions() {
 
 function ImportSummary({ loaded: { items, leftOut, refused } }: { loaded: ImportResult }) {
   return (
-    <section class="came" role="status" aria-label="Import result">
+    <section class="came" role="status" aria-label={t("Import result")}>
       <h2>
-        {count(items - refused.length)} of {pluralize(items, "item")} imported
+        {t("{count} of {items} imported", { count: count(items - refused.length), items: pluralize(items, "item") })}
       </h2>
-      <MessageList title="Rejected" of={refused} />
-      <MessageList title="Skipped: no equivalent in Mainstay" of={leftOut} />
+      <MessageList title={t("Rejected")} of={refused} />
+      <MessageList title={t("Skipped: no equivalent in Mainstay")} of={leftOut} />
     </section>
   );
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ApiError } from "./api";
+import { t } from "./i18n";
 import { withoutPolling } from "./polling";
 
 /** Fails an action with a message for the user. */
@@ -11,7 +12,7 @@ export function errorMessage(failure: unknown): string {
     return failure.message;
   }
   const isTimeout = failure instanceof DOMException && failure.name === "TimeoutError";
-  return isTimeout ? "The request timed out. Check whether it took effect." : "The node is not responding.";
+  return isTimeout ? t("The request timed out. Check whether it took effect.") : t("The node is not responding.");
 }
 
 interface Props {
@@ -64,7 +65,7 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
         )}
         <div class="buttons">
           <button type="button" onClick={close}>
-            Cancel
+            {t("Cancel")}
           </button>
           {/* A double click must not confirm the review that its first click opened. */}
           <button type="submit" onClick={(event) => event.detail > 1 && event.preventDefault()} class={danger ? "danger" : "primary"} disabled={busy || disabled}>

@@ -5,6 +5,7 @@ import { Bindings } from "./bindings";
 import { Dialog } from "./dialog";
 import { Check, Choice, Field, textOf, parseTypedLines } from "./forms";
 import { count, pluralize } from "./format";
+import { clauses, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { FIRST_PAGE, SortableHeading, Pager, useListControls, useScrollToTop, VhostSelector } from "./paging";
@@ -39,31 +40,31 @@ export function Exchanges({ vhost }: { vhost: string }) {
   return (
     <>
       <div class="title">
-        <h1>Exchanges</h1>
+        <h1>{t("Exchanges")}</h1>
         {page !== null && bindings !== null && (
           <p>
-            {pluralize(page.found, "exchange")}, {pluralize(bindings.found, "binding")}
+            {clauses(pluralize(page.found, "exchange"), pluralize(bindings.found, "binding"))}
           </p>
         )}
         <VhostSelector page={["exchanges"]} vhost={vhost} />
-        <Search label="Find an exchange or binding" value={filter} onInput={list.find} />
+        <Search label={t("Find an exchange or binding")} value={filter} onInput={list.find} />
         {live.canWrite && !notFound && (
           <button type="button" onClick={() => setOpenDialog(true)}>
-            New exchange…
+            {t("New exchange…")}
           </button>
         )}
       </div>
       {openDialog && <NewExchange vhost={vhost} onResult={setStatusText} close={() => setOpenDialog(false)} />}
       <StatusMessage text={statusText} />
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      {notFound && <p class="panel notice">This virtual host does not exist.</p>}
+      {notFound && <p class="panel notice">{t("This virtual host does not exist.")}</p>}
       {bindings !== null &&
         !notFound &&
         (links.length === 0 ? (
           <p class="panel notice">
             {filter === ""
-              ? "No bindings yet. An unbound queue receives messages only through the default exchange, by queue name."
-              : "No binding's exchange, routing key or queue matches the search."}
+              ? t("No bindings yet. An unbound queue receives messages only through the default exchange, by queue name.")
+              : t("No binding's exchange, routing key or queue matches the search.")}
           </p>
         ) : (
           <>
@@ -77,10 +78,10 @@ export function Exchanges({ vhost }: { vhost: string }) {
             <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <SortableHeading list={list} by="name">Exchange</SortableHeading>
-                  <SortableHeading list={list} by="type">Type</SortableHeading>
-                  <th scope="col">Alternate exchange</th>
-                  <th scope="col">Policy</th>
+                  <SortableHeading list={list} by="name">{t("Exchange")}</SortableHeading>
+                  <SortableHeading list={list} by="type">{t("Type")}</SortableHeading>
+                  <th scope="col">{t("Alternate exchange")}</th>
+                  <th scope="col">{t("Policy")}</th>
                 </tr>
               </thead>
               <tbody>
@@ -106,7 +107,7 @@ function alternates(exchanges: ExchangeInfo[]): Link[] {
 function TruncationNote({ bindings }: { bindings: Page<Binding> }) {
   return bindings.found > bindings.items.length ? (
     <p class="faint">
-      Showing the first {count(bindings.items.length)} of {count(bindings.found)} bindings. Search or select an exchange to see others.
+      {t("Showing the first {count} of {total} bindings. Search or select an exchange to see others.", { count: count(bindings.items.length), total: count(bindings.found) })}
     </p>
   ) : null;
 }
@@ -117,7 +118,7 @@ function Row({ exchange }: { exchange: ExchangeInfo }) {
       <th scope="row" class="name">
         {exchange.name === "" ? (
           <span>
-            default <span class="faint">routes to every queue by name</span>
+            {t("default")} <span class="faint">{t("routes to every queue by name")}</span>
           </span>
         ) : (
           <a data-row class="row" href={link("exchanges", exchange.vhost, exchange.name)}>
@@ -129,8 +130,8 @@ function Row({ exchange }: { exchange: ExchangeInfo }) {
       <td>
         <Text value={exchange.type} />
       </td>
-      <td class="name" data-label="alternate">{exchange.alternate !== "" && <Text value={exchange.alternate} />}</td>
-      <td class="name" data-label="policy">{exchange.policy !== "" && <Text value={exchange.policy} />}</td>
+      <td class="name" data-label={t("alternate")}>{exchange.alternate !== "" && <Text value={exchange.alternate} />}</td>
+      <td class="name" data-label={t("policy")}>{exchange.policy !== "" && <Text value={exchange.policy} />}</td>
     </tr>
   );
 }
@@ -138,9 +139,9 @@ function Row({ exchange }: { exchange: ExchangeInfo }) {
 function Tags({ exchange }: { exchange: ExchangeInfo }) {
   return (
     <>
-      {!exchange.durable && <span class="tag">not durable</span>}
-      {exchange.autoDelete && <span class="tag">auto-delete</span>}
-      {exchange.internal && <span class="tag">internal</span>}
+      {!exchange.durable && <span class="tag">{t("not durable")}</span>}
+      {exchange.autoDelete && <span class="tag">{t("auto-delete")}</span>}
+      {exchange.internal && <span class="tag">{t("internal")}</span>}
     </>
   );
 }
@@ -160,7 +161,7 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
   return (
     <>
       <a class="up" href={linkBack("exchanges", vhost)}>
-        All exchanges
+        {t("All exchanges")}
       </a>
       <div class="title">
         <h1>
@@ -176,12 +177,12 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
           <div class="buttons">
             {!exchange.internal && (
               <button type="button" onClick={() => setOpenDialog("publish")}>
-                Publish…
+                {t("Publish…")}
               </button>
             )}
             {mayDelete && (
               <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
-                Delete…
+                {t("Delete…")}
               </button>
             )}
           </div>
@@ -189,15 +190,15 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
       </div>
       <StatusMessage text={statusText} />
       {notFound ? (
-        <p class="panel notice">This exchange does not exist.</p>
+        <p class="panel notice">{t("This exchange does not exist.")}</p>
       ) : (
         <>
           {links.length > 0 && <Topology vhost={vhost} links={links} focus={name} />}
           {from !== null && (
             <Bindings
               vhost={vhost}
-              title="Outgoing bindings"
-              none="No bindings. Messages published to this exchange are dropped or returned."
+              title={t("Outgoing bindings")}
+              none={t("No bindings. Messages published to this exchange are dropped or returned.")}
               bindings={from}
               other="destination"
               onResult={setStatusText}
@@ -205,11 +206,11 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
             />
           )}
           {to !== null && to.items.length > 0 && (
-            <Bindings vhost={vhost} title="Incoming bindings" none="" bindings={to} other="source" onResult={setStatusText} />
+            <Bindings vhost={vhost} title={t("Incoming bindings")} none="" bindings={to} other="source" onResult={setStatusText} />
           )}
           {exchange !== null && Object.keys(exchange.arguments).length > 0 && (
-            <section aria-label="Arguments">
-              <h2>Arguments</h2>
+            <section aria-label={t("Arguments")}>
+              <h2>{t("Arguments")}</h2>
               <div class="panel">
                 <FieldTable fields={exchange.arguments} />
               </div>
@@ -220,8 +221,8 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
       {openDialog === "publish" && <Publish vhost={vhost} exchange={name} onResult={setStatusText} close={close} />}
       {openDialog === "delete" && (
         <Dialog
-          title="Delete exchange"
-          action="Delete"
+          title={t("Delete exchange")}
+          action={t("Delete")}
           danger
           close={close}
           run={async () => {
@@ -230,8 +231,7 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
           }}
         >
           <p>
-            The exchange <Text value={name} /> and its bindings will be deleted. Queues and their messages are kept.
-            Further publishes to the exchange are rejected.
+            {tx("The exchange {name} and its bindings will be deleted. Queues and their messages are kept. Further publishes to the exchange are rejected.", { name: <Text value={name} /> })}
           </p>
         </Dialog>
       )}
@@ -240,12 +240,12 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
 }
 
 const TYPES = {
-  topic: "topic: by routing key pattern",
-  direct: "direct: by exact routing key",
-  fanout: "fanout: to all bindings",
-  headers: "headers: by message headers",
-  "x-consistent-hash": "consistent hash: each key to one queue",
-  "x-delayed-message": "delayed: after x-delay milliseconds",
+  topic: t("topic: by routing key pattern"),
+  direct: t("direct: by exact routing key"),
+  fanout: t("fanout: to all bindings"),
+  headers: t("headers: by message headers"),
+  "x-consistent-hash": t("consistent hash: each key to one queue"),
+  "x-delayed-message": t("delayed: after x-delay milliseconds"),
 };
 
 function NewExchange({ vhost, onResult, close }: { vhost: string; onResult: (what: string) => void; close: () => void }) {
@@ -265,25 +265,25 @@ function NewExchange({ vhost, onResult, close }: { vhost: string; onResult: (wha
       },
     });
     if (changed === false) {
-      onResult(`The exchange ${plainText(name)} already exists with these settings.`);
+      onResult(t("The exchange {name} already exists with these settings.", { name: plainText(name) }));
     } else {
       location.hash = link("exchanges", vhost, name);
     }
   };
   return (
-    <Dialog title="New exchange" action="Create" close={close} run={run}>
-      <Field label="Name" name="name" required />
-      <Choice label="Type" name="type" value={type} choices={TYPES} onChoice={setType} />
-      <Field label="Alternate exchange" name="alternate" placeholder="none: unroutable messages are dropped or returned" />
-      <Check label="Durable: survives a restart" name="durable" on />
-      <Check label="Auto-delete: deleted when its last binding is removed" name="autoDelete" />
-      <Check label="Internal: only other exchanges can route to it" name="internal" />
+    <Dialog title={t("New exchange")} action={t("Create")} close={close} run={run}>
+      <Field label={t("Name")} name="name" required />
+      <Choice label={t("Type")} name="type" value={type} choices={TYPES} onChoice={setType} />
+      <Field label={t("Alternate exchange")} name="alternate" placeholder={t("none: unroutable messages are dropped or returned")} />
+      <Check label={t("Durable: survives a restart")} name="durable" on />
+      <Check label={t("Auto-delete: deleted when its last binding is removed")} name="autoDelete" />
+      <Check label={t("Internal: only other exchanges can route to it")} name="internal" />
       <Field
-        label="Arguments"
+        label={t("Arguments")}
         name="arguments"
         rows={2}
-        placeholder="name=value, one per line"
-        {...(type === "x-delayed-message" ? { note: "Set x-delayed-type=direct to route by exact key instead of by pattern." } : {})}
+        placeholder={t("name=value, one per line")}
+        {...(type === "x-delayed-message" ? { note: t("Set x-delayed-type=direct to route by exact key instead of by pattern.") } : {})}
       />
     </Dialog>
   );

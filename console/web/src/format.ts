@@ -1,11 +1,19 @@
-const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+import { language, t, translationOf } from "./i18n";
+
+const whole = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
 
 export function count(n: number): string {
   return whole.format(n);
 }
 
+/** Formats a count with its noun. Its key in a catalog is `{count} ` and the singular. */
 export function pluralize(n: number, one: string, many = one + "s"): string {
-  return `${count(n)} ${n === 1 ? one : many}`;
+  return translationOf("console", `{count} ${one}`)?.replace("{count}", count(n)) ?? `${count(n)} ${n === 1 ? one : many}`;
+}
+
+/** Formats an amount per second. */
+export function rateOf(amount: string): string {
+  return t("{amount}/s", { amount });
 }
 
 /** Formats a changing value with about three significant digits. */
@@ -16,7 +24,7 @@ export function figure(n: number): string {
   return n >= 10 ? n.toFixed(1) : n.toFixed(2);
 }
 
-const trimmed = new Intl.NumberFormat("en", { maximumFractionDigits: 2 });
+const trimmed = new Intl.NumberFormat(language, { maximumFractionDigits: 2 });
 
 /** Formats an axis tick. */
 export function mark(n: number): string {
@@ -38,31 +46,39 @@ export function bytes(n: number, formatter = figure): string {
  * Formats a duration, with tenths below a minute: `0.4 s`, `2 min 5 s`, `3 h 20 min`, `2 d 4 h`.
  */
 export function duration(ms: number): string {
-  const s = Math.max(0, ms) / 1000;
-  if (s < 60) {
-    return `${s.toFixed(1)} s`;
+  const [large, small] = unitsOf(ms);
+  return ms < 60_000 ? inSeconds((Math.max(0, ms) / 1000).toFixed(1)) : `${large} ${small}`;
+}
+
+export const inSeconds = (n: number | string) => t("{n} s", { n });
+const inMinutes = (n: number) => t("{n} min", { n });
+const inHours = (n: number) => t("{n} h", { n });
+
+/** Returns the two largest units of a minute or more, and whether the smaller is zero. */
+function unitsOf(ms: number): [large: string, small: string, isWhole: boolean] {
+  const [seconds, minutes, hours] = [Math.floor(ms / 1000), Math.floor(ms / 60_000), Math.floor(ms / 3_600_000)];
+  if (hours === 0) {
+    return [inMinutes(minutes), inSeconds(seconds % 60), seconds % 60 === 0];
   }
-  const minutes = Math.floor(s / 60);
-  if (minutes < 60) {
-    return `${minutes} min ${Math.floor(s % 60)} s`;
+  if (hours < 24) {
+    return [inHours(hours), inMinutes(minutes % 60), minutes % 60 === 0];
   }
-  const hours = Math.floor(minutes / 60);
-  return hours < 24
-    ? `${hours} h ${minutes % 60} min`
-    : `${Math.floor(hours / 24)} d ${hours % 24} h`;
+  return [t("{n} d", { n: Math.floor(hours / 24) }), inHours(hours % 24), hours % 24 === 0];
 }
 
 /** Formats a configured duration without trailing zeros: `10 min`. */
 export function span(ms: number): string {
-  return duration(ms).replace(/\.0(?= s$)| 0 \w+$/, "");
+  const [large, , isWhole] = unitsOf(ms);
+  return ms < 60_000 ? inSeconds(Math.round(Math.max(0, ms) / 100) / 10) : isWhole ? large : duration(ms);
 }
 
 /** Formats a duration in whole seconds, so that it does not flicker. */
 export function ago(ms: number): string {
-  return ms < 60_000 ? `${Math.max(0, Math.round(ms / 1000))} s` : duration(ms);
+  return ms < 60_000 ? inSeconds(Math.max(0, Math.round(ms / 1000))) : duration(ms);
 }
 
-// The Swedish locale formats dates and times like ISO 8601. The time zone is the browser's.
+// The Swedish locale formats dates and times like ISO 8601, which is also the Chinese standard.
+// The time zone is the browser's.
 const clock = new Intl.DateTimeFormat("sv-SE", { timeStyle: "medium" });
 const dateAndClock = new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium" });
 
@@ -81,5 +97,5 @@ export function dateTimeMs(ms: number): string {
 
 /** Formats a duration that may be below a second. */
 export function elapsed(ms: number): string {
-  return ms < 1000 ? `${count(Math.max(0, ms))} ms` : span(ms);
+  return ms < 1000 ? t("{count} ms", { count: count(Math.max(0, ms)) }) : span(ms);
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Fields } from "./api";
+import { t } from "./i18n";
 
 interface FieldProps {
   label: string;
@@ -138,23 +139,23 @@ export function linesOf(fields: Fields): string {
 
 /** The labels of policy definition keys. With the prefix `x-`, they are also queue arguments. */
 const SETTINGS: Record<string, string> = {
-  "message-ttl": "Message TTL (ms)",
-  "max-length": "Max length (ready messages)",
-  "max-length-bytes": "Max length (ready bytes)",
-  overflow: "Overflow behaviour",
-  "dead-letter-exchange": "Dead letter exchange",
-  "dead-letter-routing-key": "Dead letter routing key",
-  "delivery-limit": "Delivery limit",
-  expires: "Expire when unused for (ms)",
+  "message-ttl": t("Message TTL (ms)"),
+  "max-length": t("Max length (ready messages)"),
+  "max-length-bytes": t("Max length (ready bytes)"),
+  overflow: t("Overflow behaviour"),
+  "dead-letter-exchange": t("Dead letter exchange"),
+  "dead-letter-routing-key": t("Dead letter routing key"),
+  "delivery-limit": t("Delivery limit"),
+  expires: t("Expire when unused for (ms)"),
 };
 
 const NUMBERS = new Set(["message-ttl", "max-length", "max-length-bytes", "delivery-limit", "expires"]);
 
 const OVERFLOWS = {
-  "": "not set: drop oldest",
-  "drop-head": "drop oldest",
-  "reject-publish": "reject new messages",
-  "reject-publish-dlx": "dead-letter new messages",
+  "": t("not set: drop oldest"),
+  "drop-head": t("drop oldest"),
+  "reject-publish": t("reject new messages"),
+  "reject-publish-dlx": t("dead-letter new messages"),
 };
 
 /** @param of the current settings, by policy definition key */
@@ -168,12 +169,12 @@ export function Settings({ of }: { of: Fields }) {
           name === "overflow" ? (
             <Choice key={name} label={label} name={name} value={shown(name)} choices={OVERFLOWS} />
           ) : (
-            <Field key={name} label={label} name={name} value={shown(name)} type={NUMBERS.has(name) ? "number" : "text"} min={0} placeholder="not set" />
+            <Field key={name} label={label} name={name} value={shown(name)} type={NUMBERS.has(name) ? "number" : "text"} min={0} placeholder={t("not set")} />
           ),
         )}
       </div>
-      <small>With a routing key but no exchange, dead letters go directly to the queue of that name.</small>
-      <Field label="Other settings" name="others" value={linesOf(others)} rows={2} placeholder="name=value, one per line" />
+      <small>{t("With a routing key but no exchange, dead letters go directly to the queue of that name.")}</small>
+      <Field label={t("Other settings")} name="others" value={linesOf(others)} rows={2} placeholder={t("name=value, one per line")} />
     </>
   );
 }

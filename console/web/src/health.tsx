@@ -1,7 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { link, linkWithParams } from "./hash-router";
 import type { Event, Overview, Problem, Protection } from "./api";
-import { count, pluralize, dateTime, timeOfDay } from "./format";
+import { count, dateTime, pluralize, timeOfDay } from "./format";
+import { clauses, reportFromNode, t, translationOf } from "./i18n";
 import { useLive } from "./live";
 import { protectedScopes, SuspendedEvictions, ProtectionOff } from "./banners";
 import { DEFAULT_VHOST } from "./paging";
@@ -21,7 +22,7 @@ export function Health({ overview, protection }: { overview: Overview; protectio
     return (
       <p class="panel health" role="status">
         <span class="status ok">
-          <strong>Healthy.</strong>
+          <strong>{t("Healthy.")}</strong>
         </span>{" "}
         <span class="faint">{summary(overview)}</span>
         <Notes notes={overview.health.notes} />
@@ -29,7 +30,7 @@ export function Health({ overview, protection }: { overview: Overview; protectio
     );
   }
   return (
-    <section class="health" aria-label="Problems" role="status">
+    <section class="health" aria-label={t("Problems")} role="status">
       {problems.map(({ key, bad, content }) => (
         <div key={key} class={bad ? "banner bad" : "banner warn"}>
           {content}
@@ -65,7 +66,7 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
     .filter((each) => each.code !== EVICTIONS_SUSPENDED)
     .map((each, at) => ({ key: each.code + at, bad: !WARNINGS.has(each.code), content: <ProblemDetails problem={each} /> }));
   if (health.state === "NOT_SERVING" && found.length === 0) {
-    found.push({ key: "starting", bad: true, content: <p>The node is starting and does not serve clients yet.</p> });
+    found.push({ key: "starting", bad: true, content: <p>{t("The node is starting and does not serve clients yet.")}</p> });
   }
   if (protectedScopes(protection).length > 0) {
     found.push({ key: EVICTIONS_SUSPENDED, bad: false, content: <SuspendedEvictions protection={protection} /> });
@@ -80,8 +81,8 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
       bad: false,
       content: (
         <p>
-          <strong>{pluralize(down, "instance")} {down === 1 ? "reports" : "report"} the status DOWN.</strong>{" "}
-          Check {down === 1 ? "its" : "their"} logs: <a href={linkWithParams({ sort: "away", reverse: "true" }, "registry")}>services with instances that are not up</a>
+          <strong>{down === 1 ? t("1 instance reports the status DOWN.") : t("{count} instances report the status DOWN.", { count: count(down) })}</strong>{" "}
+          {down === 1 ? t("Check its logs:") : t("Check their logs:")} <a href={linkWithParams({ sort: "away", reverse: "true" }, "registry")}>{t("services with instances that are not up")}</a>
         </p>
       ),
     });
@@ -91,27 +92,29 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
 
 /** A link to the relevant page for each problem code. */
 const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
-  "disk-low": ["Largest queues", linkWithParams({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
-  "node-away": ["All nodes", link("nodes")],
-  "node-impaired": ["All nodes", link("nodes")],
-  "under-replicated": ["All nodes", link("nodes")],
-  "groups-offline": ["All nodes", link("nodes")],
-  "no-majority": ["All nodes", link("nodes")],
-  "consumer-lag-growing": ["Consumer groups", link("topics", "groups")],
-  "circuit-breaker-open": ["All routes", link("routes")],
-  "transactions-stuck": ["All transactions", link("transactions")],
-  "transactions-parked": ["All transactions", link("transactions")],
-  "queue-backlog-growing": ["Longest queues", linkWithParams({ sort: "ready", reverse: "true" }, "queues")],
-  "documents-near-limit": ["Largest documents", linkWithParams({ sort: "bytes", reverse: "true" }, "documents")],
-  "route-document-rejected": ["All routes", link("routes")],
-  "znodes-near-limit": ["Znodes", link("coordination")],
-  "memory-low": ["Queues with the most unacked messages", linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
+  "disk-low": [t("Largest queues"), linkWithParams({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
+  "node-away": [t("All nodes"), link("nodes")],
+  "node-impaired": [t("All nodes"), link("nodes")],
+  "under-replicated": [t("All nodes"), link("nodes")],
+  "groups-offline": [t("All nodes"), link("nodes")],
+  "no-majority": [t("All nodes"), link("nodes")],
+  "consumer-lag-growing": [t("Consumer groups"), link("topics", "groups")],
+  "circuit-breaker-open": [t("All routes"), link("routes")],
+  "transactions-stuck": [t("All transactions"), link("transactions")],
+  "transactions-parked": [t("All transactions"), link("transactions")],
+  "queue-backlog-growing": [t("Longest queues"), linkWithParams({ sort: "ready", reverse: "true" }, "queues")],
+  "documents-near-limit": [t("Largest documents"), linkWithParams({ sort: "bytes", reverse: "true" }, "documents")],
+  "route-document-rejected": [t("All routes"), link("routes")],
+  "znodes-near-limit": [t("Znodes"), link("coordination")],
+  "memory-low": [t("Queues with the most unacked messages"), linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };
 
 function ProblemDetails({ problem: { code, problem, advice } }: { problem: Problem }) {
+  const headline = translationOf("problems", code);
   const related = PROBLEM_LINKS[code];
   return (
     <>
+      {headline !== undefined && <p><strong>{headline}</strong></p>}
       <p>
         <strong>
           <Text value={problem} max={MAX_MESSAGE_LENGTH} />
@@ -127,8 +130,9 @@ function ProblemDetails({ problem: { code, problem, advice } }: { problem: Probl
 
 function summary({ registry, messaging }: Overview): string {
   const up = registry.statuses.UP ?? 0;
-  const all = up === registry.instances ? pluralize(up, "instance") : `${count(up)} of ${pluralize(registry.instances, "instance")}`;
-  return messaging.hidden ? `${all} up.` : `${all} up, ${pluralize(messaging.ready, "message")} ready.`;
+  const instances = pluralize(registry.instances, "instance");
+  const status = clauses(up === registry.instances ? t("{instances} up", { instances }) : t("{count} of {instances} up", { count: count(up), instances }), !messaging.hidden && t("{messages} ready", { messages: pluralize(messaging.ready, "message") }));
+  return t("{status}.", { status });
 }
 
 /** Lists the node's recent events, newest first. Older events are collapsed. */
@@ -138,9 +142,9 @@ export function RecentEvents() {
     return null;
   }
   return (
-    <section aria-label="Recent events">
+    <section aria-label={t("Recent events")}>
       <h2>
-        Recent events<small>on this node in the last day</small>
+        {t("Recent events")}<small>{t("on this node in the last day")}</small>
       </h2>
       <div class="panel events">
         <Events events={events.slice(0, EXPANDED_EVENTS)} />
@@ -162,7 +166,7 @@ function Events({ events }: { events: Event[] }) {
       {events.map((each, at) => (
         <li key={at}>
           <time>{new Date(each.atMs).toDateString() === today ? timeOfDay(each.atMs) : dateTime(each.atMs)}</time>{" "}
-          <Text value={each.text} />
+          <Text value={reportFromNode(each.text)} />
         </li>
       ))}
     </ul>

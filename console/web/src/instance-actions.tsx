@@ -3,6 +3,7 @@ import { api, type Instance } from "./api";
 import { Dialog } from "./dialog";
 import { count } from "./format";
 import { Field, textOf } from "./forms";
+import { t, tx } from "./i18n";
 import { live } from "./live";
 import { Text } from "./text";
 
@@ -32,24 +33,24 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
       <div class="buttons">
         {instance.override === "" ? (
           <button type="button" onClick={() => setOpenDialog("out")}>
-            Take out of service…
+            {t("Take out of service…")}
           </button>
         ) : (
           <button type="button" onClick={() => setOpenDialog("back")}>
-            Clear status override…
+            {t("Clear status override…")}
           </button>
         )}
         <button type="button" onClick={() => setOpenDialog("weight")}>
-          Change weight…
+          {t("Change weight…")}
         </button>
         <button type="button" class="danger" onClick={() => setOpenDialog("remove")}>
-          Remove…
+          {t("Remove…")}
         </button>
       </div>
       {openDialog === "out" && (
         <Dialog
-          title="Take instance out of service"
-          action="Take out of service"
+          title={t("Take instance out of service")}
+          action={t("Take out of service")}
           danger
           close={close}
           run={async () => {
@@ -57,27 +58,26 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            Clients stop calling {id}. It keeps running and stays registered, and is out of service until you clear the
-            override.
+            {tx("Clients stop calling {id}. It keeps running and stays registered, and is out of service until you clear the override.", { id })}
           </p>
         </Dialog>
       )}
       {openDialog === "back" && (
         <Dialog
-          title="Clear status override"
-          action="Clear override"
+          title={t("Clear status override")}
+          action={t("Clear override")}
           close={close}
           run={async () => {
             await api.clearStatus(namespace, instance);
           }}
         >
-          <p>{id} reports its own status again. If it sends heartbeats, the next one updates the status.</p>
+          <p>{tx("{id} reports its own status again. If it sends heartbeats, the next one updates the status.", { id })}</p>
         </Dialog>
       )}
       {openDialog === "weight" && (
         <Dialog
-          title="Change weight"
-          action="Change"
+          title={t("Change weight")}
+          action={t("Change")}
           close={close}
           run={async (fields) => {
             const weight = textOf(fields, "weight").trim();
@@ -85,25 +85,24 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            The share of traffic that {id} receives within its service: a weight of 50 gets half as much as 100. Only
-            weighted load balancers use it.
+            {tx("The share of traffic that {id} receives within its service: a weight of 50 gets half as much as 100. Only weighted load balancers use it.", { id })}
           </p>
           <Field
-            label="Weight"
+            label={t("Weight")}
             name="weight"
             type="number"
             min={0}
             max={max}
             step={1 / scale}
             value={instance.weight / scale}
-            note={`0 to ${count(max)}. Leave empty to restore the registered weight of ${ownWeight}.`}
+            note={t("0 to {count}. Leave empty to restore the registered weight of {ownWeight}.", { count: count(max), ownWeight })}
           />
         </Dialog>
       )}
       {openDialog === "remove" && (
         <Dialog
-          title="Remove instance"
-          action="Remove"
+          title={t("Remove instance")}
+          action={t("Remove")}
           danger
           close={close}
           run={async () => {
@@ -111,8 +110,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            {id} will be removed from <Text value={instance.service} />, and clients stop calling it. If it is still
-            running, it registers again with its next heartbeat. To prevent that, take it out of service instead.
+            {tx("{id} will be removed from {service}, and clients stop calling it. If it is still running, it registers again with its next heartbeat. To prevent that, take it out of service instead.", { id, service: <Text value={instance.service} /> })}
           </p>
         </Dialog>
       )}

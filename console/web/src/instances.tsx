@@ -2,14 +2,15 @@ import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { INSTANCE_PARAM_PREFIX, useServiceLink } from "./hash-router";
 import { api, type Instance } from "./api";
-import { ago, bytes, count, pluralize, duration, mark, dateTime } from "./format";
+import { ago, bytes, count, dateTime, duration, mark, pluralize } from "./format";
+import { t } from "./i18n";
 import { usePolled } from "./polling";
 import { InstanceActions, NACOS_WEIGHT_SCALE, weightsOf } from "./instance-actions";
 import { live, useLive } from "./live";
 import { SortableHeading, Pager, pageOf, useListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
 import { NacosGroup, spellingOf } from "./service-name";
-import { Status } from "./status";
+import { Status, statusLabel } from "./status";
 import { Text } from "./text";
 
 const MAX_KEYS = 500;
@@ -47,9 +48,9 @@ export function Instances({ namespace, service }: { namespace: string; service: 
     setOpen(next);
   };
   return (
-    <section aria-label={`Instances of ${service}`}>
+    <section aria-label={t("Instances of {service}", { service })}>
       <a class="back" href={to()}>
-        All services
+        {t("All services")}
       </a>
       <div class="title">
         <h2>
@@ -58,13 +59,13 @@ export function Instances({ namespace, service }: { namespace: string; service: 
         </h2>
         {!notFound && <p>{pluralize(all.length, "instance")}</p>}
         {(all.length > SEARCH_THRESHOLD || list.part.name !== "") && (
-          <Search label="Find by ID, address, zone or status" value={list.part.name} onInput={list.find} slash={false} />
+          <Search label={t("Find by ID, address, zone or status")} value={list.part.name} onInput={list.find} slash={false} />
         )}
       </div>
       {all.length === 0 ? (
-        <p class="panel notice">This service has no instances. It reappears when one registers.</p>
+        <p class="panel notice">{t("This service has no instances. It reappears when one registers.")}</p>
       ) : page.found === 0 ? (
-        <p class="panel notice">No instance has “{list.part.name}” in its ID, address, zone or status.</p>
+        <p class="panel notice">{t("No instance has “{name}” in its ID, address, zone or status.", { name: list.part.name })}</p>
       ) : (
         <>
           <div class="panel scroll">
@@ -72,19 +73,19 @@ export function Instances({ namespace, service }: { namespace: string; service: 
               <thead>
                 <tr>
                   <SortableHeading list={list} by="id">
-                    Instance
+                    {t("Instance")}
                   </SortableHeading>
                   <SortableHeading list={list} by="status">
-                    Status
+                    {t("Status")}
                   </SortableHeading>
-                  {!isNacos && <th scope="col">Address</th>}
-                  <SortableHeading list={list} by="zone">{isNacos ? "Cluster" : "Zone"}</SortableHeading>
-                  {isNacos && <SortableHeading list={list} by="weight" number>Weight</SortableHeading>}
+                  {!isNacos && <th scope="col">{t("Address")}</th>}
+                  <SortableHeading list={list} by="zone">{isNacos ? t("Cluster") : t("Zone")}</SortableHeading>
+                  {isNacos && <SortableHeading list={list} by="weight" number>{t("Weight")}</SortableHeading>}
                   <SortableHeading list={list} by="beat" number>
-                    Last heartbeat
+                    {t("Last heartbeat")}
                   </SortableHeading>
                   <SortableHeading list={list} by="lease" number>
-                    Lease remaining
+                    {t("Lease remaining")}
                   </SortableHeading>
                 </tr>
               </thead>
@@ -115,7 +116,7 @@ function nacosWeightOf({ nacos, weight }: Instance): number {
 }
 
 function textsOf({ instanceId, host, ip, zone, status, nacos }: Instance): string[] {
-  return [instanceId, host, ip, zone, nacos?.cluster ?? "", status, status.replaceAll("_", " ")];
+  return [instanceId, host, ip, zone, nacos?.cluster ?? "", status, status.replaceAll("_", " "), statusLabel(status)];
 }
 
 interface RowsProps {
@@ -141,21 +142,21 @@ function Rows({ namespace, instance, isNacos, explained, open, toggle }: RowsPro
         </th>
         <td>
           <Status status={instance.status} />
-          {instance.override !== "" && <span class="tag">overridden</span>}
+          {instance.override !== "" && <span class="tag">{t("overridden")}</span>}
         </td>
         {!isNacos && <td><Text value={address(instance)} /></td>}
-        <td>{zone === "" ? <span class="faint">none</span> : <Text value={zone} />}</td>
-        {isNacos && <td class="number" data-label="weight">{nacosWeightOf(instance)}</td>}
-        <td class="number" data-label="last heartbeat">{lastBeatAgeMs === undefined ? "–" : duration(lastBeatAgeMs)}</td>
-        <td class="number" data-label="lease remaining">
-          {held !== "" && <span class="tag warn">protected</span>}
+        <td>{zone === "" ? <span class="faint">{t("none")}</span> : <Text value={zone} />}</td>
+        {isNacos && <td class="number" data-label={t("weight")}>{nacosWeightOf(instance)}</td>}
+        <td class="number" data-label={t("last heartbeat")}>{lastBeatAgeMs === undefined ? "–" : duration(lastBeatAgeMs)}</td>
+        <td class="number" data-label={t("lease remaining")}>
+          {held !== "" && <span class="tag warn">{t("protected")}</span>}
           {leaseLeftMs === undefined ? "–" : <LeaseLeft leftMs={leaseLeftMs} durationMs={instance.leaseDurationMs} />}
         </td>
       </tr>
       {held !== "" && (open || !explained) && (
         <tr class="why">
           <td colSpan={6}>
-            <strong>Eviction suspended.</strong> {held}
+            <strong>{t("Eviction suspended.")}</strong> {held}
           </td>
         </tr>
       )}
@@ -179,7 +180,7 @@ function address(instance: Instance): string {
 
 function LeaseLeft({ leftMs, durationMs }: { leftMs: number; durationMs: number }) {
   if (leftMs < 0) {
-    return <span class="bad">expired {ago(-leftMs)} ago</span>;
+    return <span class="bad">{t("expired {duration} ago", { duration: ago(-leftMs) })}</span>;
   }
   return (
     <span class="lease">
@@ -197,26 +198,26 @@ function Details({ instance }: { instance: Instance }) {
   return (
     <dl class="details">
       {instance.nacos && <Detail name="ID" value={instance.instanceId} />}
-      <Detail name="Host" value={instance.host || "none"} />
-      <Detail name="IP address" value={instance.ip || "none"} />
-      <Detail name="Port" value={instance.port === 0 ? "off" : String(instance.port)} />
-      <Detail name="TLS port" value={instance.securePort === 0 ? "off" : String(instance.securePort)} />
-      <Detail name="Reported status" value={instance.declared === instance.override ? "not reported since the override" : instance.declared} />
-      <Detail name="Status override" value={instance.override || "none"} />
-      <Detail name="Weight" value={instance.weight === instance.ownWeight ? String(weight) : `${weight} (overridden; registered with ${ownWeight})`} />
-      {instance.nacos && <Detail name="Nacos service" value={instance.nacos.service} />}
-      {instance.zone !== "" && <Detail name="Zone" value={instance.zone} />}
+      <Detail name={t("Host")} value={instance.host || t("none")} />
+      <Detail name={t("IP address")} value={instance.ip || t("none")} />
+      <Detail name={t("Port")} value={instance.port === 0 ? t("off") : String(instance.port)} />
+      <Detail name={t("TLS port")} value={instance.securePort === 0 ? t("off") : String(instance.securePort)} />
+      <Detail name={t("Reported status")} value={instance.declared === instance.override ? t("not reported since the override") : instance.declared} />
+      <Detail name={t("Status override")} value={instance.override || t("none")} />
+      <Detail name={t("Weight")} value={instance.weight === instance.ownWeight ? String(weight) : t("{weight} (overridden; registered with {ownWeight})", { weight, ownWeight })} />
+      {instance.nacos && <Detail name={t("Nacos service")} value={instance.nacos.service} />}
+      {instance.zone !== "" && <Detail name={t("Zone")} value={instance.zone} />}
       <Detail
-        name="Lease"
-        value={instance.leaseDurationMs === 0 ? "None (persistent)" : `${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}
+        name={t("Lease")}
+        value={instance.leaseDurationMs === 0 ? t("None (persistent)") : t("{lease} s, heartbeat every {interval} s", { lease: mark(instance.leaseDurationMs / 1000), interval: mark(instance.leaseIntervalMs / 1000) })}
       />
-      <Detail name="Heartbeats on this node" value={instance.beats === undefined ? "–" : count(instance.beats)} />
-      <Detail name="Registered" value={dateTime(instance.registeredMs)} />
-      <Detail name="Last change" value={dateTime(instance.changedMs)} />
-      <Detail name="Revision" value={count(instance.revision)} />
+      <Detail name={t("Heartbeats on this node")} value={instance.beats === undefined ? "–" : count(instance.beats)} />
+      <Detail name={t("Registered")} value={dateTime(instance.registeredMs)} />
+      <Detail name={t("Last change")} value={dateTime(instance.changedMs)} />
+      <Detail name={t("Revision")} value={count(instance.revision)} />
       <Detail
-        name="Metadata"
-        value={metadata.length === 0 ? "none" : `${pluralize(metadata.length, "key")}, ${bytes(sizeOf(metadata))}`}
+        name={t("Metadata")}
+        value={metadata.length === 0 ? t("none") : `${pluralize(metadata.length, "key")}, ${bytes(sizeOf(metadata))}`}
       />
       {metadata.length > 0 && (
         <div class="wide">

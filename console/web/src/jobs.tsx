@@ -2,9 +2,10 @@ import { useState } from "preact/hooks";
 import type { Job } from "./api/schema";
 import { type Column, PolledList, RowLink } from "./data-table";
 import { Dialog, InputError } from "./dialog";
-import { ago, dateTime } from "./format";
+import { ago, dateTime, pluralize } from "./format";
 import { editedTextOf, Field, textOf } from "./forms";
 import { link, linkBack } from "./hash-router";
+import { t, verbatim } from "./i18n";
 import { live, useLive } from "./live";
 import { Facts, ResourceHeading } from "./page-parts";
 import { PayloadViewer } from "./payload-viewer";
@@ -24,11 +25,11 @@ export function Jobs({ name }: { name: string }) {
 const schedule = (job: Job) => <><code><Text value={job.schedule} /></code><small class="below"><Text value={job.zone} /></small></>;
 
 function nextRun({ next }: Job) {
-  return next === null ? <span class="faint">none</span> : <>{dateTime(Date.parse(next))}<small class="below">in {ago(Date.parse(next) - Date.now())}</small></>;
+  return next === null ? <span class="faint">{t("none")}</span> : <>{dateTime(Date.parse(next))}<small class="below">{t("in {duration}", { duration: ago(Date.parse(next) - Date.now()) })}</small></>;
 }
 
 function lastRun({ last, lastTransaction }: Job) {
-  return last === null ? <span class="faint">none</span> : <a href={link("transactions", lastTransaction)}>{dateTime(Date.parse(last))}</a>;
+  return last === null ? <span class="faint">{t("none")}</span> : <a href={link("transactions", lastTransaction)}>{dateTime(Date.parse(last))}</a>;
 }
 
 function List() {
@@ -36,21 +37,21 @@ function List() {
   const { value: stalled } = usePolled("stalled runs", jobApi.stalledRuns, 0, POLL_INTERVAL_MS);
   const columns: Column<Job>[] = [
     {
-      title: "Job",
+      title: t("Job"),
       sort: "name",
       kind: "name",
-      cell: (job) => <><RowLink href={link("jobs", job.name)} name={job.name} />{stalled?.some((run) => isRunOf(job.name, run)) && <span class="tag warn">stalled</span>}</>,
+      cell: (job) => <><RowLink href={link("jobs", job.name)} name={job.name} />{stalled?.some((run) => isRunOf(job.name, run)) && <span class="tag warn">{t("stalled")}</span>}</>,
     },
-    { title: "Schedule", cell: schedule },
-    { title: "Target", sort: "target", kind: "name", cell: (job) => <Text value={job.target} /> },
-    { title: "Next run", sort: "next", cell: nextRun },
-    { title: "Last run", sort: "last", cell: lastRun },
+    { title: t("Schedule"), cell: schedule },
+    { title: t("Target"), sort: "target", kind: "name", cell: (job) => <Text value={job.target} /> },
+    { title: t("Next run"), sort: "next", cell: nextRun },
+    { title: t("Last run"), sort: "last", cell: lastRun },
   ];
   return (
     <>
-      <div class="title"><h1>Jobs</h1></div>
-      <PolledList noun="job" read={jobApi.list} columns={columns} keyOf={(job) => job.name} empty="No jobs. A job calls a service or publishes a message on a schedule, and retries until it succeeds.">
-        {live.canWrite && <button type="button" onClick={() => setCreating(true)}>New job…</button>}
+      <div class="title"><h1>{t("Jobs")}</h1></div>
+      <PolledList total={(n) => pluralize(n, "job")} search={t("Find jobs")} noMatch={t("No job matches the search.")} read={jobApi.list} columns={columns} keyOf={(job) => job.name} empty={t("No jobs. A job calls a service or publishes a message on a schedule, and retries until it succeeds.")}>
+        {live.canWrite && <button type="button" onClick={() => setCreating(true)}>{t("New job…")}</button>}
       </PolledList>
       {isCreating && <JobDialog job={null} close={() => setCreating(false)} />}
     </>
@@ -69,25 +70,25 @@ function JobPage({ name }: { name: string }) {
   };
   return (
     <>
-      <ResourceHeading name={name} up={linkBack("jobs")} upLabel="All jobs">
+      <ResourceHeading name={name} up={linkBack("jobs")} upLabel={t("All jobs")}>
         {job !== undefined && live.canWrite && (
           <>
-            <button type="button" onClick={() => setOpenDialog("edit")}>Edit…</button>
-            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>Delete…</button>
+            <button type="button" onClick={() => setOpenDialog("edit")}>{t("Edit…")}</button>
+            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>{t("Delete…")}</button>
           </>
         )}
       </ResourceHeading>
-      {(problem !== "" || (value !== null && job === undefined)) && <p class="panel notice">{problem || "This job does not exist."}</p>}
+      {(problem !== "" || (value !== null && job === undefined)) && <p class="panel notice">{problem || t("This job does not exist.")}</p>}
       {job !== undefined && (
         <>
-          <Facts values={{ Schedule: schedule(job), Target: <Text value={job.target} />, "Next run": nextRun(job), "Last run": lastRun(job) }} />
-          <PayloadViewer title="Payload" value={job.payload} encoding="text" />
-          <h2>Recent runs</h2>
-          {runs.length === 0 ? <p class="panel notice">No recent runs.</p> : <TransactionRows items={runs} />}
+          <Facts values={{ [t("Schedule")]: schedule(job), [t("Target")]: <Text value={job.target} />, [t("Next run")]: nextRun(job), [t("Last run")]: lastRun(job) }} />
+          <PayloadViewer title={t("Payload")} value={job.payload} encoding="text" />
+          <h2>{t("Recent runs")}</h2>
+          {runs.length === 0 ? <p class="panel notice">{t("No recent runs.")}</p> : <TransactionRows items={runs} />}
           {openDialog === "edit" && <JobDialog job={job} close={close} />}
           {openDialog === "delete" && (
-            <Dialog title={"Delete job " + plainText(name)} action="Delete" danger close={close} run={remove}>
-              <p>It will not run again. A run that has started continues.</p>
+            <Dialog title={t("Delete job {name}", { name: plainText(name) })} action={t("Delete")} danger close={close} run={remove}>
+              <p>{t("It will not run again. A run that has started continues.")}</p>
             </Dialog>
           )}
         </>
@@ -101,20 +102,20 @@ function JobDialog({ job, close }: { job: Job | null; close: () => void }) {
     const text = (field: string) => textOf(fields, field).trim();
     const name = job?.name ?? text("name");
     if (job === null && (await jobApi.find(name)) !== undefined) {
-      throw new InputError("A job with this name already exists.");
+      throw new InputError(t("A job with this name already exists."));
     }
     await jobApi.put(name, { schedule: text("schedule"), zone: text("zone"), target: text("target"), payload: editedTextOf(fields, "payload", job?.payload ?? "") });
     location.hash = link("jobs", name);
   };
   return (
-    <Dialog title={job === null ? "New job" : "Edit job " + plainText(job.name)} action="Save" close={close} run={save}>
-      {job === null && <Field label="Name" name="name" required />}
+    <Dialog title={job === null ? t("New job") : t("Edit job {name}", { name: plainText(job.name) })} action={t("Save")} close={close} run={save}>
+      {job === null && <Field label={t("Name")} name="name" required />}
       <div class="pairs">
-        <Field label="Schedule" name="schedule" value={job?.schedule} required placeholder="30 2 * * *" note="Minute, hour, day, month and weekday, or one time: 2030-12-24T18:00:00Z" />
-        <Field label="Time zone" name="zone" value={job?.zone ?? "UTC"} required suggestions={Intl.supportedValuesOf("timeZone")} />
+        <Field label={t("Schedule")} name="schedule" value={job?.schedule} required placeholder="30 2 * * *" note={t("Minute, hour, day, month and weekday, or one time: 2030-12-24T18:00:00Z")} />
+        <Field label={t("Time zone")} name="zone" value={job?.zone ?? "UTC"} required suggestions={Intl.supportedValuesOf("timeZone")} />
       </div>
-      <Field label="Target" name="target" value={job?.target} required placeholder="lb://billing/close-day" />
-      <Field label="Payload" name="payload" value={job?.payload ?? "{}"} rows={5} />
+      <Field label={t("Target")} name="target" value={job?.target} required placeholder={verbatim("lb://billing/close-day")} />
+      <Field label={t("Payload")} name="payload" value={job?.payload ?? "{}"} rows={5} />
     </Dialog>
   );
 }

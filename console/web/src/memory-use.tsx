@@ -1,22 +1,23 @@
 import type { Overview } from "./api";
 import { bytes } from "./format";
+import { t } from "./i18n";
 
 const TITLES: Record<string, string> = {
-  instances: "Service instances",
-  documents: "Documents",
-  history: "Document history",
-  keys: "Redis keys",
-  znodes: "Znodes",
-  locks: "Locks, counters and Bloom filters",
-  queues: "Queues, exchanges and bindings",
-  topics: "Topics and partitions",
-  producers: "Kafka producers",
-  access: "Users, ACLs and quotas",
-  routes: "Gateway routes",
-  mqtt: "MQTT sessions and retained messages",
-  transactions: "Open transactions",
-  endedTransactions: "Finished transactions",
-  rowLocks: "Row locks",
+  instances: t("Service instances"),
+  documents: t("count|Documents"),
+  history: t("Document history"),
+  keys: t("Redis keys"),
+  znodes: t("Znodes"),
+  locks: t("Locks, counters and Bloom filters"),
+  queues: t("Queues, exchanges and bindings"),
+  topics: t("Topics and partitions"),
+  producers: t("Kafka producers"),
+  access: t("Users, ACLs and quotas"),
+  routes: t("Gateway routes"),
+  mqtt: t("MQTT sessions and retained messages"),
+  transactions: t("Open transactions"),
+  endedTransactions: t("Finished transactions"),
+  rowLocks: t("Row locks"),
 };
 
 type Memory = Overview["memory"];
@@ -26,11 +27,11 @@ export function MemoryUse({ memory }: { memory: Memory }) {
   const { state, stores, buffers, direct, pools } = memory;
   return (
     <>
-      <UseTable title="Stored state" column="Store" totals={{ heap: state }} rows={stores} />
+      <UseTable title={t("Stored state")} column={t("Store")} totals={{ [t("heap")]: state }} rows={stores} />
       <UseTable
-        title="Buffers and caches"
-        column="Pool"
-        totals={{ heap: buffers, "direct memory": direct }}
+        title={t("Buffers and caches")}
+        column={t("Pool")}
+        totals={{ [t("heap")]: buffers, [t("direct memory")]: direct }}
         rows={pools}
       />
     </>
@@ -56,7 +57,7 @@ function UseTable({
           {title}
           <small>
             {Object.entries(totals)
-              .map(([name, total]) => `${bytes(total.usedBytes)} of ${bytes(total.limitBytes)} of ${name}`)
+              .map(([name, total]) => t("{size} of {total} of {name}", { size: bytes(total.usedBytes), total: bytes(total.limitBytes), name }))
               .join(", ")}
           </small>
         </h2>
@@ -66,8 +67,8 @@ function UseTable({
           <thead>
             <tr>
               <th scope="col">{column}</th>
-              <th scope="col" class="number">Size</th>
-              <th scope="col" class="number">Limit beside the others</th>
+              <th scope="col" class="number">{t("Size")}</th>
+              <th scope="col" class="number">{t("Limit beside the others")}</th>
             </tr>
           </thead>
           <tbody>

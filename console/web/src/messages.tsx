@@ -2,7 +2,8 @@ import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { api, type Queue, type QueuedMessage } from "./api";
 import { errorMessage } from "./dialog";
-import { bytes, count, pluralize, dateTime, timeOfDay } from "./format";
+import { bytes, count, dateTime, timeOfDay } from "./format";
+import { clauses, t } from "./i18n";
 import { onRowKeyDown } from "./search";
 import { indented } from "./json";
 import { FieldTable, Payload, Text } from "./text";
@@ -50,14 +51,14 @@ export function Messages({ queue }: { queue: Queue }) {
     setOpen(next);
   };
   return (
-    <section aria-label="Messages" class="messages">
+    <section aria-label={t("Messages")} class="messages">
       <form class="title" onSubmit={peek}>
         <h2>
-          Messages
-          <small>{result === null ? "" : `as of ${timeOfDay(result.atMs)}`}</small>
+          {t("Messages")}
+          <small>{result === null ? "" : t("as of {time}", { time: timeOfDay(result.atMs) })}</small>
         </h2>
         <label>
-          Next{" "}
+          {t("peek|Next")}{" "}
           <select value={limit} onChange={(event) => setLimit(Number(event.currentTarget.value))}>
             {[1, 10, 50, 100].map((each) => (
               <option key={each} value={each}>
@@ -67,18 +68,18 @@ export function Messages({ queue }: { queue: Queue }) {
           </select>
         </label>
         <label>
-          containing{" "}
+          {t("containing")}{" "}
           <input
             type="search"
             value={find}
-            placeholder="any"
+            placeholder={t("any")}
             autocomplete="off"
             spellcheck={false}
             onInput={(event) => setFind(event.currentTarget.value)}
           />
         </label>
         <button type="submit" disabled={busy}>
-          {result === null ? "Peek" : "Peek again"}
+          {result === null ? t("Peek") : t("Peek again")}
         </button>
       </form>
       {problem !== "" && (
@@ -87,18 +88,22 @@ export function Messages({ queue }: { queue: Queue }) {
         </p>
       )}
       {result === null ? (
-        <p class="panel notice">Peeking does not consume messages, mark them as redelivered, or affect consumers.</p>
+        <p class="panel notice">{t("Peeking does not consume messages, mark them as redelivered, or affect consumers.")}</p>
       ) : result.items.length === 0 ? (
         <p class="panel notice">
           {result.find === ""
-            ? "No messages are ready."
-            : `None of the next ${count(result.looked)} messages contains “${result.find}” in its payload, key or headers${result.looked < queue.ready ? "; later messages were not searched" : ""}.`}
+            ? t("No messages are ready.")
+            : result.looked < queue.ready
+              ? t("None of the next {count} messages contains “{find}” in its payload, key or headers; later messages were not searched.", { count: count(result.looked), find: result.find })
+              : t("None of the next {count} messages contains “{find}” in its payload, key or headers.", { count: count(result.looked), find: result.find })}
         </p>
       ) : (
         <>
         {result.find !== "" && (
           <p class="faint">
-            {pluralize(result.items.length, "message")} of the next {count(result.looked)} {result.items.length === 1 ? "contains" : "contain"} “{result.find}”.
+            {result.items.length === 1
+              ? t("1 message of the next {count} contains “{find}”.", { count: count(result.looked), find: result.find })
+              : t("{count} messages of the next {total} contain “{find}”.", { count: count(result.items.length), total: count(result.looked), find: result.find })}
           </p>
         )}
         <div class="panel scroll">
@@ -106,10 +111,10 @@ export function Messages({ queue }: { queue: Queue }) {
             <thead>
               <tr>
                 <th scope="col" class="number">#</th>
-                <th scope="col">Payload</th>
-                <th scope="col">Exchange</th>
-                <th scope="col">Routing key</th>
-                <th scope="col" class="number">Size</th>
+                <th scope="col">{t("Payload")}</th>
+                <th scope="col">{t("Exchange")}</th>
+                <th scope="col">{t("Routing key")}</th>
+                <th scope="col" class="number">{t("Size")}</th>
               </tr>
             </thead>
             <tbody>
@@ -140,17 +145,17 @@ function Message({ message, open, toggle }: MessageProps) {
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
             <span>
               {message.encoding === "base64" ? (
-                <span class="faint">{bytes(message.bytes)} of binary data</span>
+                <span class="faint">{t("{size} of binary data", { size: bytes(message.bytes) })}</span>
               ) : (
                 <Text value={message.payload} max={100} />
               )}
             </span>
           </button>
-          {message.redelivered && <span class="tag">redelivered</span>}
-          {message.headers?.["x-death"] !== undefined && <span class="tag warn">dead letter</span>}
+          {message.redelivered && <span class="tag">{t("redelivered")}</span>}
+          {message.headers?.["x-death"] !== undefined && <span class="tag warn">{t("dead letter")}</span>}
         </th>
-        <td class="name" data-label="exchange">{message.exchange === "" ? <span class="faint">default</span> : <Text value={message.exchange} />}</td>
-        <td class="name" data-label="key">{message.routingKey === "" ? <span class="faint">none</span> : <Text value={message.routingKey} />}</td>
+        <td class="name" data-label={t("exchange")}>{message.exchange === "" ? <span class="faint">{t("default")}</span> : <Text value={message.exchange} />}</td>
+        <td class="name" data-label={t("key")}>{message.routingKey === "" ? <span class="faint">{t("none")}</span> : <Text value={message.routingKey} />}</td>
         <td class="number">{bytes(message.bytes)}</td>
       </tr>
       {open && (
@@ -172,7 +177,7 @@ function MessageDetails({ message }: { message: QueuedMessage }) {
     }
   }
   if (message.returns > 0) {
-    properties["requeued"] = `${count(message.returns)} times`;
+    properties[t("requeued")] = t("{count} times", { count: count(message.returns) });
   }
   const headers = message.headers ?? {};
   const [asSent, setAsSent] = useState(false);
@@ -181,22 +186,20 @@ function MessageDetails({ message }: { message: QueuedMessage }) {
     <div class="whole">
       <div>
         <h3>
-          Payload
-          {message.encoding === "base64" && " in base64"}
-          {message.truncated && `, the first ${bytes(SHOWN_BYTES)} of ${bytes(message.bytes)}`}
+          {clauses(message.encoding === "base64" ? t("Payload in base64") : t("Payload"), message.truncated && t("the first {size} of {total}", { size: bytes(SHOWN_BYTES), total: bytes(message.bytes) }))}
           {json !== null && (
             <button type="button" class="inline" aria-pressed={asSent} onClick={() => setAsSent(!asSent)}>
-              Raw
+              {t("Raw")}
             </button>
           )}
         </h3>
-        {message.payload === "" ? <p class="faint">empty</p> : <Payload value={asSent || json === null ? message.payload : json} max={8 * SHOWN_BYTES} />}
+        {message.payload === "" ? <p class="faint">{t("empty")}</p> : <Payload value={asSent || json === null ? message.payload : json} max={8 * SHOWN_BYTES} />}
       </div>
       <div>
-        <h3>Properties</h3>
-        {Object.keys(properties).length === 0 ? <p class="faint">none</p> : <FieldTable fields={properties} />}
-        <h3>Headers</h3>
-        {Object.keys(headers).length === 0 ? <p class="faint">none</p> : <FieldTable fields={headers} />}
+        <h3>{t("Properties")}</h3>
+        {Object.keys(properties).length === 0 ? <p class="faint">{t("none")}</p> : <FieldTable fields={properties} />}
+        <h3>{t("Headers")}</h3>
+        {Object.keys(headers).length === 0 ? <p class="faint">{t("none")}</p> : <FieldTable fields={headers} />}
       </div>
     </div>
   );

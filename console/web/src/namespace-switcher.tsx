@@ -2,6 +2,7 @@ import { useEffect } from "preact/hooks";
 import { api } from "./api";
 import { documentApi } from "./api/documents";
 import { linkWithParams, requestedNamespace, setViewParams } from "./hash-router";
+import { t } from "./i18n";
 import { live, useLive } from "./live";
 import { usePolled } from "./polling";
 import { plainText } from "./text";
@@ -45,7 +46,7 @@ export function NamespaceSwitcher({ page }: { page: string }) {
   };
   return (
     <label class="namespace">
-      <span class="section">Namespace</span>
+      <span class="section">{t("Namespace")}</span>
       <select value={namespace} onChange={(event) => choose(event.currentTarget.value)}>
         {choices.map((each) => (
           <option key={each} value={each}>

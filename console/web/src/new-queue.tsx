@@ -3,9 +3,10 @@ import { link } from "./hash-router";
 import { api } from "./api";
 import { Dialog } from "./dialog";
 import { argumentsOf, Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
+import { t } from "./i18n";
 import { plainText } from "./text";
 
-const TYPES = { classic: "classic", quorum: "quorum: counts failed deliveries", stream: "stream: keeps consumed messages" };
+const TYPES = { classic: t("classic"), quorum: t("quorum: counts failed deliveries"), stream: t("stream: keeps consumed messages") };
 
 interface Props {
   vhost: string;
@@ -23,23 +24,23 @@ export function NewQueue({ vhost, onResult, close }: Props) {
       arguments: { ...argumentsOf(settingsOf(fields)), ...(type === "classic" ? {} : { "x-queue-type": type }) },
     });
     if (changed === false) {
-      onResult(`The queue ${plainText(name)} already exists with these settings.`);
+      onResult(t("The queue {name} already exists with these settings.", { name: plainText(name) }));
     } else {
       location.hash = link("queues", vhost, name);
     }
   };
   return (
-    <Dialog title="New queue" action="Create" close={close} run={run}>
-      <Field label="Name" name="name" required />
-      <Choice label="Type" name="type" value={type} choices={TYPES} onChoice={setType} />
+    <Dialog title={t("New queue")} action={t("Create")} close={close} run={run}>
+      <Field label={t("Name")} name="name" required />
+      <Choice label={t("Type")} name="type" value={type} choices={TYPES} onChoice={setType} />
       {type === "classic" && (
         <>
-          <Check label="Durable: survives a restart" name="durable" on />
-          <Check label="Auto-delete: deleted when its last consumer leaves" name="autoDelete" />
+          <Check label={t("Durable: survives a restart")} name="durable" on />
+          <Check label={t("Auto-delete: deleted when its last consumer leaves")} name="autoDelete" />
         </>
       )}
       <details>
-        <summary>Limits and dead-lettering</summary>
+        <summary>{t("Limits and dead-lettering")}</summary>
         <Settings of={{}} />
       </details>
     </Dialog>

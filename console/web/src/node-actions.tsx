@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { api, type ClusterNode, type ReplicaMoves, type Invitation, type Plan, type Rebalance as RebalancePlan, type Replacement } from "./api";
 import { Dialog, errorMessage } from "./dialog";
+import { t } from "./i18n";
 import { plainText, Text } from "./text";
 
 interface Props {
@@ -26,10 +27,10 @@ export function NodeActions({ node, isLocal, onResult }: Props) {
     return (
       <button
         type="button"
-        aria-label={`Keep ${displayName}`}
-        onClick={() => run(api.cancelReplacement(node.node), `${displayName} stays in the cluster.`)}
+        aria-label={t("Keep {name}", { name: displayName })}
+        onClick={() => run(api.cancelReplacement(node.node), t("{name} stays in the cluster.", { name: displayName }))}
       >
-        Keep node
+        {t("Keep node")}
       </button>
     );
   }
@@ -37,22 +38,22 @@ export function NodeActions({ node, isLocal, onResult }: Props) {
     <div class="buttons">
       <button
         type="button"
-        aria-label={node.drained ? `Undrain ${displayName}` : `Drain ${displayName}`}
-        title={node.drained ? "" : "Transfers its leaderships to other nodes, so that it can be stopped without a failover. Lasts until it restarts."}
+        aria-label={node.drained ? t("Undrain {name}", { name: displayName }) : t("Drain {name}", { name: displayName })}
+        title={node.drained ? "" : t("Transfers its leaderships to other nodes, so that it can be stopped without a failover. Lasts until it restarts.")}
         onClick={() =>
           run(
             api.drainNode(node.node, !node.drained),
-            node.drained ? `${displayName} will lead raft groups again within seconds.` : `Transferring the leaderships of ${displayName} to other nodes.`,
+            node.drained ? t("{name} will lead raft groups again within seconds.", { name: displayName }) : t("Transferring the leaderships of {name} to other nodes.", { name: displayName }),
           )
         }
       >
-        {node.drained ? "Undrain" : "Drain"}
+        {node.drained ? t("Undrain") : t("Drain")}
       </button>
-      <button type="button" aria-label={`Replace ${displayName}`} onClick={() => setOpenDialog("replace")}>
-        Replace…
+      <button type="button" aria-label={t("Replace {name}", { name: displayName })} onClick={() => setOpenDialog("replace")}>
+        {t("Replace…")}
       </button>
-      <button type="button" aria-label={`Remove ${displayName}`} onClick={() => setOpenDialog("remove")}>
-        Remove…
+      <button type="button" aria-label={t("Remove {name}", { name: displayName })} onClick={() => setOpenDialog("remove")}>
+        {t("Remove…")}
       </button>
       {openDialog === "replace" && <Replace node={node} isLocal={isLocal} onResult={onResult} close={() => setOpenDialog("")} />}
       {openDialog === "remove" && <Remove node={node} isLocal={isLocal} onResult={onResult} close={() => setOpenDialog("")} />}
@@ -67,15 +68,15 @@ function Replace({ node, isLocal, onResult, close }: Props & { close: () => void
   const { plan, objection } = usePlan<Replacement>(() => api.replacement(node.node));
   return (
     <Dialog
-      title={`Replace node ${plainText(node.name)}`}
-      action="Replace"
+      title={t("Replace node {name}", { name: plainText(node.name) })}
+      action={t("Replace")}
       danger
       disabled={plan === null || objection !== ""}
       close={close}
       run={async (fields) => {
         const invitation = plan!.needsMachine ? await api.invite() : null;
         await api.replaceNode(node.node, fields.get("lose") !== null);
-        onResult(invitation === null ? `Another node is replacing ${plainText(node.name)}.` : joinInstruction(invitation));
+        onResult(invitation === null ? t("Another node is replacing {name}.", { name: plainText(node.name) }) : joinInstruction(invitation));
       }}
     >
       <Steps plan={plan} objection={objection} isLocal={isLocal} />
@@ -88,14 +89,14 @@ function Remove({ node, isLocal, onResult, close }: Props & { close: () => void 
   const { plan, objection } = usePlan(() => api.removal(node.node));
   return (
     <Dialog
-      title={`Remove ${plainText(node.name)} from the cluster`}
-      action="Remove"
+      title={t("Remove {name} from the cluster", { name: plainText(node.name) })}
+      action={t("Remove")}
       danger
       disabled={plan === null || objection !== ""}
       close={close}
       run={async (fields) => {
         const { pending } = await api.removeNode(node.node, fields.get("lose") !== null);
-        onResult(`${plainText(node.name)} ${pending ? "will be removed when its replicas have moved" : "was removed from the cluster"}.`);
+        onResult(pending ? t("{name} will be removed when its replicas have moved.", { name: plainText(node.name) }) : t("{name} was removed from the cluster.", { name: plainText(node.name) }));
       }}
     >
       <Steps plan={plan} objection={objection} isLocal={isLocal} />
@@ -121,7 +122,7 @@ function Steps({ plan, objection, isLocal }: { plan: Plan | null; objection: str
     );
   }
   if (plan === null) {
-    return <p class="faint">Querying the nodes…</p>;
+    return <p class="faint">{t("Querying the nodes…")}</p>;
   }
   return (
     <>
@@ -132,10 +133,10 @@ function Steps({ plan, objection, isLocal }: { plan: Plan | null; objection: str
           </li>
         ))}
       </ol>
-      {isLocal && <p>This node serves the console that you are using. Continue on another node's console.</p>}
+      {isLocal && <p>{t("This node serves the console that you are using. Continue on another node's console.")}</p>}
       {plan.losesData && (
         <label class="check">
-          <input type="checkbox" name="lose" required /> I accept that data stored only on this node may be lost.
+          <input type="checkbox" name="lose" required /> {t("I accept that data stored only on this node may be lost.")}
         </label>
       )}
     </>
@@ -152,17 +153,17 @@ export function Rebalance({ onResult }: Pick<Props, "onResult">) {
     <div class="buttons">
       <button
         type="button"
-        title="Transfers raft group leaderships to even out the load across the nodes."
+        title={t("Transfers raft group leaderships to even out the load across the nodes.")}
         onClick={() => setOpenDialog(true)}
       >
-        Rebalance…
+        {t("Rebalance…")}
       </button>
       <button
         type="button"
-        title="Moves replicas of queues, topics and transactions to nodes with more capacity."
+        title={t("Moves replicas of queues, topics and transactions to nodes with more capacity.")}
         onClick={() => setMoving(true)}
       >
-        Move replicas…
+        {t("Move replicas…")}
       </button>
       {openDialog && <RebalanceDialog onResult={onResult} close={() => setOpenDialog(false)} />}
       {moving && <MoveReplicas onResult={onResult} close={() => setMoving(false)} />}
@@ -174,12 +175,12 @@ export function Rebalance({ onResult }: Pick<Props, "onResult">) {
 export function CancelReplicaMove({ node, onResult }: Pick<Props, "onResult"> & { node: number }) {
   const keep = () =>
     api.cancelReplicaMove(node).then(
-      () => onResult("The replica move was cancelled."),
+      () => onResult(t("The replica move was cancelled.")),
       (failure) => onResult(errorMessage(failure)),
     );
   return (
     <button type="button" onClick={keep}>
-      Cancel move
+      {t("Cancel move")}
     </button>
   );
 }
@@ -195,13 +196,13 @@ function MoveReplicas({ onResult, close }: Pick<Props, "onResult"> & { close: ()
   const move = replicaMoves?.moves[0];
   return (
     <Dialog
-      title="Move replicas to nodes with more capacity"
-      action="Move"
+      title={t("Move replicas to nodes with more capacity")}
+      action={t("Move")}
       disabled={move === undefined}
       close={close}
       run={async () => {
         await api.moveReplicas(move!.from, move!.to);
-        onResult(`Moving the replicas of ${plainText(move!.fromName)} to ${plainText(move!.toName)}.`);
+        onResult(t("Moving the replicas of {fromName} to {toName}.", { fromName: plainText(move!.fromName), toName: plainText(move!.toName) }));
       }}
     >
       {objection !== "" && (
@@ -209,12 +210,12 @@ function MoveReplicas({ onResult, close }: Pick<Props, "onResult"> & { close: ()
           <Text value={objection} max={1_000} />
         </p>
       )}
-      {replicaMoves === null && problem === "" && <p class="faint">Querying the nodes…</p>}
-      {replicaMoves !== null && objection === "" && move === undefined && <p>No replicas need to move.</p>}
+      {replicaMoves === null && problem === "" && <p class="faint">{t("Querying the nodes…")}</p>}
+      {replicaMoves !== null && objection === "" && move === undefined && <p>{t("No replicas need to move.")}</p>}
       {move !== undefined && (
         <>
           <p>
-            <Text value={`The replicas of ${move.fromName} will move to ${move.toName}: ${move.why}.`} max={1_000} />
+            <Text value={t("The replicas of {fromName} will move to {toName}: {why}.", { fromName: move.fromName, toName: move.toName, why: move.why })} max={1_000} />
           </p>
           <ol>
             {move.steps.map((step) => (
@@ -238,33 +239,33 @@ function RebalanceDialog({ onResult, close }: Pick<Props, "onResult"> & { close:
   const isBalanced = plan !== null && plan.moves.length === 0;
   return (
     <Dialog
-      title="Rebalance leaders"
-      action="Rebalance"
+      title={t("Rebalance leaders")}
+      action={t("Rebalance")}
       disabled={plan === null || isBalanced}
       close={close}
       run={async () => {
         const done = await api.rebalance(MEASURE_SECONDS, false);
         onResult(
           done.moves.length === 0
-            ? "The load is already balanced. Nothing was changed."
-            : "The load will be balanced within a minute.",
+            ? t("The load is already balanced. Nothing was changed.")
+            : t("The load will be balanced within a minute."),
         );
       }}
     >
       {problem !== "" && <p class="bad">{problem}</p>}
-      {plan === null && problem === "" && <p class="faint">Measuring the load of each raft group for a few seconds…</p>}
-      {isBalanced && <p>The load is already balanced.</p>}
+      {plan === null && problem === "" && <p class="faint">{t("Measuring the load of each raft group for a few seconds…")}</p>}
+      {isBalanced && <p>{t("The load is already balanced.")}</p>}
       {plan !== null && !isBalanced && (
         <>
           <ul>
             {plan.moves.map((move) => (
               <li key={move.group}>
-                <Text value={`${move.to} will lead raft group ${move.group} (${move.percent} % of the load)${from(move.from)}.`} max={1_000} />
+                <Text value={describeTransfer(move)} max={1_000} />
               </li>
             ))}
           </ul>
           <p>
-            <Text value={`Load afterwards: ${plan.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ")}.`} max={1_000} />
+            <Text value={t("Load afterwards: {list}.", { list: plan.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ") })} max={1_000} />
           </p>
         </>
       )}
@@ -272,10 +273,12 @@ function RebalanceDialog({ onResult, close }: Pick<Props, "onResult"> & { close:
   );
 }
 
-function from(node: string): string {
-  return node === "" ? "" : ` instead of ${node}`;
+function describeTransfer({ to, group, percent, from }: RebalancePlan["moves"][number]): string {
+  return from === ""
+    ? t("{to} will lead raft group {group} ({percent} % of the load).", { to, group, percent })
+    : t("{to} will lead raft group {group} ({percent} % of the load) instead of {from}.", { to, group, percent, from });
 }
 
 function joinInstruction(invitation: Invitation): string {
-  return `Run this on the new machine within an hour: mainstay start --join ${invitation.address} --token ${invitation.token}`;
+  return t("Run this on the new machine within an hour: mainstay start --join {address} --token {token}", { address: invitation.address, token: invitation.token });
 }

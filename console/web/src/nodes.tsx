@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { api, type Cluster, type ClusterGroup, type ClusterNode } from "./api";
-import { bytes, count, pluralize } from "./format";
+import { bytes, count, pluralize, rateOf } from "./format";
+import { clauses, fromNode, reportFromNode, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { CancelReplicaMove, NodeActions, Rebalance } from "./node-actions";
@@ -19,7 +20,7 @@ export function Nodes() {
   return (
     <>
       <div class="title">
-        <h1>Nodes</h1>
+        <h1>{t("Nodes")}</h1>
         {cluster !== null && <p>{pluralize(cluster.nodes.length, "node")}</p>}
         {hasActions && <Rebalance onResult={setStatusText} />}
       </div>
@@ -28,7 +29,7 @@ export function Nodes() {
         <>
           <p class={BANNERS[cluster.state]} role="status">
             {cluster.state === "HEALTHY" && <span class="status ok" />}
-            <Text value={cluster.verdict} />
+            <Text value={reportFromNode(cluster.verdict)} />
           </p>
           {cluster.moving && (
             <p class="panel notice moving">
@@ -57,15 +58,15 @@ function Members({ cluster, localNode, onResult }: MembersProps) {
       <table class="stacks nodes">
         <thead>
           <tr>
-            <th scope="col">Node</th>
-            <th scope="col">State</th>
-            <th scope="col">Safe to stop</th>
-            <th scope="col" class="number">Leads</th>
-            <th scope="col" class="number">Replicas</th>
-            <th scope="col" class="number">Size</th>
-            <th scope="col" class="number">Writes</th>
-            <th scope="col" class="number">Lag</th>
-            <th scope="col">Address</th>
+            <th scope="col">{t("Node")}</th>
+            <th scope="col">{t("State")}</th>
+            <th scope="col">{t("Safe to stop")}</th>
+            <th scope="col" class="number">{t("Leads")}</th>
+            <th scope="col" class="number">{t("Replicas")}</th>
+            <th scope="col" class="number">{t("Size")}</th>
+            <th scope="col" class="number">{t("Writes")}</th>
+            <th scope="col" class="number">{t("replication|Lag")}</th>
+            <th scope="col">{t("Address")}</th>
             {onResult !== null && <th scope="col">{""}</th>}
           </tr>
         </thead>
@@ -91,38 +92,38 @@ function Member({ node, isLocal, onResult }: MemberProps) {
   return (
     <tr>
       <th scope="row" class="name">
-        <Text value={node.name} /> <span class="faint">{isLocal ? "this node" : `node ${node.node}`}</span>
-        {node.leaving ? <span class="tag">leaving</span> : node.drained && <span class="tag">drained</span>}
-        {node.excluded && <span class="tag">takes no replicas</span>}
-        {node.roles && <span class="tag"><Text value={node.roles.join(", ") + (node.namespace ? ` of ${node.namespace}` : "")} /></span>}
+        <Text value={node.name} /> <span class="faint">{isLocal ? t("this node") : t("node {node}", { node: node.node })}</span>
+        {node.leaving ? <span class="tag">{t("leaving")}</span> : node.drained && <span class="tag">{t("drained")}</span>}
+        {node.excluded && <span class="tag">{t("takes no replicas")}</span>}
+        {node.roles && <span class="tag"><Text value={node.namespace ? t("{roles} of {namespace}", { roles: node.roles.join(", "), namespace: node.namespace }) : node.roles.join(", ")} /></span>}
       </th>
       <td>
-        <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{[up ? "up" : "down", ...node.impairments].join(", ")}</span>
+        <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{clauses(up ? t("up") : t("down"), ...node.impairments.map(fromNode))}</span>
       </td>
       <td class="stop">
-        {up ? <Text value={node.stopSentence} /> : <span class="faint">already down</span>}
+        {up ? <Text value={reportFromNode(node.stopSentence)} /> : <span class="faint">{t("already down")}</span>}
       </td>
-      <td class="number" data-label="leads">
+      <td class="number" data-label={t("leads")}>
         {up ? count(node.leads) : "–"}
       </td>
-      <td class="number replicas" data-label="replicas">
+      <td class="number replicas" data-label={t("replicas")}>
         {count(node.queueVotes)}
       </td>
-      <td class="number" data-label="size">
+      <td class="number" data-label={t("size")}>
         {size(node.bytes)}
-        {node.freeBytes !== undefined && <div class="faint">{bytes(node.freeBytes)} free</div>}
+        {node.freeBytes !== undefined && <div class="faint">{t("{size} free", { size: bytes(node.freeBytes) })}</div>}
       </td>
-      <td class="number" data-label="writes">
-        {size(node.writeBytesPerSecond, "/s")}
+      <td class="number" data-label={t("writes")}>
+        {size(node.writeBytesPerSecond, rateOf)}
       </td>
-      <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label="lag">
-        {node.behind === undefined ? "–" : node.behind === 0 ? "none" : pluralize(node.behind, "entry", "entries")}
+      <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label={t("replication|lag")}>
+        {node.behind === undefined ? "–" : node.behind === 0 ? t("none") : pluralize(node.behind, "entry", "entries")}
       </td>
-      <td data-label="address">
+      <td data-label={t("address")}>
         {node.address ? <Text value={node.address} /> : "–"}
         {node.release && (
           <div class="faint">
-            version <Text value={node.release} />
+            {tx("version {release}", { release: <Text value={node.release} /> })}
           </div>
         )}
       </td>
@@ -135,48 +136,48 @@ function Member({ node, isLocal, onResult }: MemberProps) {
   );
 }
 
-function size(value: number | undefined, suffix = ""): string {
-  return value === undefined ? "–" : bytes(value) + suffix;
+function size(value: number | undefined, withUnit = (amount: string) => amount): string {
+  return value === undefined ? "–" : withUnit(bytes(value));
 }
 
 function nodeNames(cluster: Cluster): (node: number) => string {
   const names = new Map(cluster.nodes.map((node) => [node.node, node.name]));
-  return (node) => names.get(node) || `node ${node}`;
+  return (node) => names.get(node) || t("node {node}", { node });
 }
 
 function Moves({ cluster }: { cluster: Cluster }) {
   const nodeName = nodeNames(cluster);
   return (
-    <section aria-label="Replica moves">
-      <h2>Replica moves</h2>
+    <section aria-label={t("Replica moves")}>
+      <h2>{t("Replica moves")}</h2>
       <div class="panel scroll">
         <table class="stacks moves">
           <thead>
             <tr>
-              <th scope="col">Group</th>
-              <th scope="col">From</th>
-              <th scope="col">To</th>
-              <th scope="col">Phase</th>
-              <th scope="col" class="number">Size</th>
-              <th scope="col">Copied</th>
+              <th scope="col">{t("raft|Group")}</th>
+              <th scope="col">{t("From")}</th>
+              <th scope="col">{t("To")}</th>
+              <th scope="col">{t("Phase")}</th>
+              <th scope="col" class="number">{t("Size")}</th>
+              <th scope="col">{t("Copied")}</th>
             </tr>
           </thead>
           <tbody>
             {cluster.moves.map((move) => (
               <tr key={move.group}>
-                <th scope="row">data {move.group}</th>
-                <td data-label="from">
+                <th scope="row">{t("data {group}", { group: move.group })}</th>
+                <td data-label={t("from")}>
                   <Text value={move.from.map(nodeName).join(", ") || "–"} />
                 </td>
-                <td data-label="to">
+                <td data-label={t("to")}>
                   <Text value={move.to.map(nodeName).join(", ") || "–"} />
                 </td>
-                <td data-label="phase">{move.phase}</td>
-                <td class="number" data-label="size">
+                <td data-label={t("phase")}>{fromNode(move.phase)}</td>
+                <td class="number" data-label={t("size")}>
                   {bytes(move.bytes)}
                 </td>
-                <td data-label="copied">
-                  <progress max={100} value={move.percent} aria-label={`Copied part of data group ${move.group}`} /> {move.percent} %
+                <td data-label={t("copied")}>
+                  <progress max={100} value={move.percent} aria-label={t("Copied part of data group {group}", { group: move.group })} /> {move.percent} %
                 </td>
               </tr>
             ))}
@@ -190,48 +191,48 @@ function Moves({ cluster }: { cluster: Cluster }) {
 function Groups({ cluster }: { cluster: Cluster }) {
   const nodeName = nodeNames(cluster);
   return (
-    <section aria-label="Raft groups">
+    <section aria-label={t("Raft groups")}>
       <h2>
-        Raft groups<small>{cluster.underReplicated > 0 ? `${count(cluster.underReplicated)} under-replicated` : "all replicas are in sync"}</small>
+        {t("Raft groups")}<small>{cluster.underReplicated > 0 ? t("{count} under-replicated", { count: count(cluster.underReplicated) }) : t("all replicas are in sync")}</small>
       </h2>
       <div class="panel scroll">
         <table class="stacks groups">
           <thead>
             <tr>
-              <th scope="col">Group</th>
-              <th scope="col">Leader</th>
-              <th scope="col">Voters</th>
-              <th scope="col" class="number">Factor</th>
-              <th scope="col" class="number">Size</th>
-              <th scope="col" class="number">Writes</th>
-              <th scope="col" class="number">Entries</th>
-              <th scope="col">Lag</th>
+              <th scope="col">{t("raft|Group")}</th>
+              <th scope="col">{t("Leader")}</th>
+              <th scope="col">{t("Voters")}</th>
+              <th scope="col" class="number">{t("Factor")}</th>
+              <th scope="col" class="number">{t("Size")}</th>
+              <th scope="col" class="number">{t("Writes")}</th>
+              <th scope="col" class="number">{t("Entries")}</th>
+              <th scope="col">{t("replication|Lag")}</th>
             </tr>
           </thead>
           <tbody>
             {cluster.groups.map((group) => (
               <tr key={group.name}>
-                <th scope="row">{/^\d/.test(group.name) ? `data ${group.name}` : group.name}</th>
-                <td class={group.leader < 0 ? "warn" : ""} data-label="leader">
-                  {group.leader < 0 ? "none" : <Text value={nodeName(group.leader)} />}
+                <th scope="row">{/^\d/.test(group.name) ? t("data {name}", { name: group.name }) : fromNode(group.name)}</th>
+                <td class={group.leader < 0 ? "warn" : ""} data-label={t("leader")}>
+                  {group.leader < 0 ? t("none") : <Text value={nodeName(group.leader)} />}
                 </td>
-                <td data-label="voters">
+                <td data-label={t("voters")}>
                   <Text value={group.voters.map(nodeName).join(", ")} />
-                  {group.underReplicated && <span class="warn"> (only {group.inSync.length} in sync)</span>}
+                  {group.underReplicated && <span class="warn"> {t("(only {count} in sync)", { count: group.inSync.length })}</span>}
                 </td>
-                <td class="number" data-label="factor">
+                <td class="number" data-label={t("factor")}>
                   {group.factor ?? "–"}
                 </td>
-                <td class="number" data-label="size">
+                <td class="number" data-label={t("size")}>
                   {size(group.bytes)}
                 </td>
-                <td class="number" data-label="writes">
-                  {size(group.writeBytesPerSecond, "/s")}
+                <td class="number" data-label={t("writes")}>
+                  {size(group.writeBytesPerSecond, rateOf)}
                 </td>
-                <td class="number" data-label="entries">
+                <td class="number" data-label={t("entries")}>
                   {count(group.endOffset)}
                 </td>
-                <td data-label="lag">{describeLag(group, nodeName) || "none"}</td>
+                <td data-label={t("replication|lag")}>{describeLag(group, nodeName) || t("none")}</td>
               </tr>
             ))}
           </tbody>

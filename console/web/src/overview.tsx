@@ -1,6 +1,7 @@
 import type { RaftGroup } from "./api";
-import { bytes, count, figure } from "./format";
+import { bytes, count, figure, rateOf } from "./format";
 import { Health, RecentEvents } from "./health";
+import { fromNode, t, tx } from "./i18n";
 import { useLive } from "./live";
 import { NoService } from "./banners";
 import { OverviewTiles } from "./overview-tiles";
@@ -9,7 +10,7 @@ import { Plot } from "./plot";
 import { MemoryUse } from "./memory-use";
 import { ProtocolCards } from "./protocols";
 
-const perSecond = (n: number) => figure(n) + "/s";
+const perSecond = (n: number) => rateOf(figure(n));
 
 export function Overview() {
   const { overview, protection, needsUser } = useLive();
@@ -19,7 +20,7 @@ export function Overview() {
   }
   return (
     <>
-      <h1>Overview</h1>
+      <h1>{t("Overview")}</h1>
       <Health overview={overview} protection={protection} />
       <OverviewTiles overview={overview} protection={protection} />
       <ListenerAccess access={overview.access} />
@@ -27,7 +28,7 @@ export function Overview() {
       {!needsUser && (
         <>
           <h2>
-            Traffic<small>on all nodes</small>
+            {t("Traffic")}<small>{t("on all nodes")}</small>
           </h2>
           <ProtocolCards />
         </>
@@ -36,49 +37,49 @@ export function Overview() {
       <TimeRangeTitle />
       <div class="plots">
         <Plot
-          title="Heartbeats"
-          hint="Accepted lease renewals"
+          title={t("Heartbeats")}
+          hint={t("Accepted lease renewals")}
           {...metrics}
           value={(s) => s.heartbeatsPerS}
           format={perSecond}
           minScale={1}
         />
         <Plot
-          title="Registry changes"
-          hint="Instances added, changed or removed"
+          title={t("Registry changes")}
+          hint={t("Instances added, changed or removed")}
           {...metrics}
           value={(s) => s.changesPerS}
           format={perSecond}
           minScale={1}
         />
         <Plot
-          title="Instances"
-          hint="Registered instances in any status"
+          title={t("Instances")}
+          hint={t("Registered instances in any status")}
           {...metrics}
           value={(s) => s.instances}
           format={count}
           minScale={4}
         />
         <Plot
-          title="Journal writes"
-          hint="Bytes appended to the journal by all raft groups"
+          title={t("Journal writes")}
+          hint={t("Bytes appended to the journal by all raft groups")}
           {...metrics}
           value={(s) => s.bytesPerS}
-          format={(n) => bytes(n) + "/s"}
+          format={(n) => rateOf(bytes(n))}
           minScale={1024}
           inBytes
         />
         <Plot
-          title="Journal sync time"
-          hint="Mean time to sync appended bytes to disk"
+          title={t("Journal sync time")}
+          hint={t("Mean time to sync appended bytes to disk")}
           {...metrics}
           value={(s) => s.syncMs}
-          format={(n) => figure(n) + " ms"}
+          format={(n) => t("{count} ms", { count: figure(n) })}
           minScale={1}
         />
         <Plot
-          title="Memory in use"
-          hint={`Excludes garbage. The maximum heap size of the node's JVM is ${bytes(overview.memory.heapMaxBytes)}`}
+          title={t("Memory in use")}
+          hint={t("Excludes garbage. The maximum heap size of the node's JVM is {size}", { size: bytes(overview.memory.heapMaxBytes) })}
           {...metrics}
           value={(s) => s.memoryBytes}
           format={(n) => bytes(n)}
@@ -97,12 +98,10 @@ function ListenerAccess({ access }: { access: Record<string, string> }) {
   const audiences = [...new Set(Object.values(access))];
   return (
     <p class="faint open-to">
-      {audiences.map((each, i) => (
-        <span key={each}>
-          {i === 0 ? "Open to " : "; to "}
-          <b>{each}</b>: {Object.keys(access).filter((port) => access[port] === each).join(", ")}
-        </span>
-      ))}
+      {audiences.map((each, i) => {
+        const values = { audience: <b>{fromNode(each)}</b>, ports: Object.keys(access).filter((port) => access[port] === each).join(", ") };
+        return <span key={each}>{i === 0 ? tx("Open to {audience}: {ports}", values) : <>; {tx("to {audience}: {ports}", values)}</>}</span>;
+      })}
     </p>
   );
 }
@@ -113,9 +112,9 @@ function RaftGroups({ groups }: { groups: RaftGroup[] }) {
     <details class="groups" open={led < groups.length}>
       <summary>
         <h2>
-          Raft groups
+          {t("Raft groups")}
           <small>
-            {led} of {groups.length} led by this node
+            {t("{led} of {count} led by this node", { led, count: groups.length })}
           </small>
         </h2>
       </summary>
@@ -123,26 +122,26 @@ function RaftGroups({ groups }: { groups: RaftGroup[] }) {
         <table>
           <thead>
             <tr>
-              <th scope="col">Group</th>
-              <th scope="col">Local role</th>
-              <th scope="col" class="number">Leader</th>
-              <th scope="col" class="number">Term</th>
-              <th scope="col" class="number">Applied</th>
-              <th scope="col" class="number">Log end</th>
-              <th scope="col" class="number">Last snapshot</th>
-              <th scope="col" class="number">Pending</th>
+              <th scope="col">{t("raft|Group")}</th>
+              <th scope="col">{t("Local role")}</th>
+              <th scope="col" class="number">{t("Leader")}</th>
+              <th scope="col" class="number">{t("Term")}</th>
+              <th scope="col" class="number">{t("Applied")}</th>
+              <th scope="col" class="number">{t("Log end")}</th>
+              <th scope="col" class="number">{t("Last snapshot")}</th>
+              <th scope="col" class="number">{t("Pending")}</th>
             </tr>
           </thead>
           <tbody>
             {groups.map((group) => (
               <tr key={group.id}>
-                <th scope="row">{/^\d/.test(group.name) ? `data ${group.name}` : group.name}</th>
-                <td>{group.role.toLowerCase()}</td>
-                <td class="number">{group.leader < 0 ? "none" : group.leader}</td>
+                <th scope="row">{/^\d/.test(group.name) ? t("data {name}", { name: group.name }) : fromNode(group.name)}</th>
+                <td>{fromNode(group.role.toLowerCase())}</td>
+                <td class="number">{group.leader < 0 ? t("none") : group.leader}</td>
                 <td class="number">{count(group.term)}</td>
                 <td class="number">{count(group.appliedOffset)}</td>
                 <td class="number">{count(group.endOffset)}</td>
-                <td class="number">{group.snapshotOffset > 0 ? count(group.snapshotOffset) : "none"}</td>
+                <td class="number">{group.snapshotOffset > 0 ? count(group.snapshotOffset) : t("none")}</td>
                 <td class="number">{bytes(group.bytesUnderWay)}</td>
               </tr>
             ))}

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from "preact";
+import { t } from "./i18n";
 import { Text } from "./text";
 
 /** The heading of one resource, below a link to its list and beside its actions. */
@@ -16,7 +17,7 @@ export function ResourceHeading({ name, up, upLabel, children }: { name: string;
 
 export function Tabs({ titles, current, href }: { titles: Record<string, string>; current: string; href: (tab: string) => string }) {
   return (
-    <nav class="tabs" aria-label="Sections">
+    <nav class="tabs" aria-label={t("Sections")}>
       {Object.entries(titles).map(([tab, title]) => (
         <a key={tab} href={href(tab)} aria-current={tab === current ? "page" : undefined}>{title}</a>
       ))}

@@ -3,6 +3,7 @@ import { useEffect } from "preact/hooks";
 import { link, setViewParams, useHashLocation } from "./hash-router";
 import { api, type Page, type ListQuery } from "./api";
 import { count } from "./format";
+import { t } from "./i18n";
 import { usePolled } from "./polling";
 import { plainText } from "./text";
 
@@ -101,15 +102,15 @@ export function Pager({ page, goToPage }: { page: Page<unknown>; goToPage: (page
   }
   const first = (page.page - 1) * PAGE_SIZE + 1;
   return (
-    <nav class="pager" aria-label="Pagination">
+    <nav class="pager" aria-label={t("Pagination")}>
       <button type="button" disabled={page.page <= 1} onClick={() => goToPage(page.page - 1)}>
-        Previous
+        {t("Previous")}
       </button>
       <span>
-        {count(first)} to {count(first + page.items.length - 1)} of {count(page.found)}
+        {t("{first} to {last} of {total}", { first: count(first), last: count(first + page.items.length - 1), total: count(page.found) })}
       </span>
       <button type="button" disabled={page.page >= page.pages} onClick={() => goToPage(page.page + 1)}>
-        Next
+        {t("Next")}
       </button>
     </nav>
   );
@@ -124,7 +125,7 @@ export function VhostSelector({ page, vhost }: { page: string[]; vhost: string }
   const [first = "", ...others] = page;
   return (
     <label class="vhost">
-      Virtual host{" "}
+      {t("Virtual host")}{" "}
       <select value={vhost} onChange={(event) => (location.hash = link(first, ...others, event.currentTarget.value))}>
         {!value.some((each) => each.name === vhost) && <option value={vhost}>{plainText(vhost)}</option>}
         {value.map((each) => (

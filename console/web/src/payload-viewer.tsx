@@ -1,9 +1,12 @@
 import { useState } from "preact/hooks";
+import { t } from "./i18n";
 import { indented } from "./json";
 import { Payload } from "./text";
 
 const MAX_SHOWN_CHARACTERS = 256 << 10;
 const ROW_BYTES = 16;
+const HEX = t("Hex");
+const TEXT = t("Text");
 
 export function bytesOf(value: string, encoding: string): Uint8Array<ArrayBuffer> {
   return encoding === "base64" ? Uint8Array.from(atob(value), (each) => each.charCodeAt(0)) : new TextEncoder().encode(value);
@@ -24,20 +27,20 @@ function hexDump(bytes: Uint8Array): string {
 /** Shows a payload as formatted JSON, as it is, or as a hex dump. */
 export function PayloadViewer({ title, value, encoding }: { title: string; value: string; encoding: string }) {
   const json = encoding === "text" ? indented(value) : null;
-  const views = encoding === "base64" ? ["Hex", "Base64"] : json === null ? ["Text", "Hex"] : ["JSON", "Text", "Hex"];
+  const views = encoding === "base64" ? [HEX, "Base64"] : json === null ? [TEXT, HEX] : ["JSON", TEXT, HEX];
   const [chosen, setChosen] = useState("");
   const view = views.includes(chosen) ? chosen : views[0];
   return (
     <div class="viewer">
       <header>
         <h3>{title}</h3>
-        <div class="choices" role="group" aria-label="Format">
+        <div class="choices" role="group" aria-label={t("Format")}>
           {views.map((each) => (
             <button key={each} type="button" aria-pressed={each === view} onClick={() => setChosen(each)}>{each}</button>
           ))}
         </div>
       </header>
-      <Payload value={view === "JSON" ? json! : view === "Hex" ? hexDump(bytesOf(value, encoding)) : value} max={MAX_SHOWN_CHARACTERS} />
+      <Payload value={view === "JSON" ? json! : view === HEX ? hexDump(bytesOf(value, encoding)) : value} max={MAX_SHOWN_CHARACTERS} />
     </div>
   );
 }

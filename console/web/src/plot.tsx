@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import { bytes, mark, timeOfDay } from "./format";
+import { verbatim } from "./i18n";
 
 /** The minimum time window. A newly opened page shows a short window instead of an empty chart. */
 const MIN_WINDOW_S = 60;
@@ -82,7 +83,7 @@ function options(
 ): uPlot.Options {
   const style = getComputedStyle(element);
   const colour = (name: string) => style.getPropertyValue(name).trim();
-  const font = `11px ${style.fontFamily}`;
+  const font = verbatim(`11px ${style.fontFamily}`);
   const lines = { stroke: colour("--line"), width: 1 };
   const axis = { stroke: colour("--ink-2"), font, grid: lines, ticks: { show: false } };
   return {

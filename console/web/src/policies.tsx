@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api, type Fields, type Policy } from "./api";
 import { Dialog } from "./dialog";
 import { Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
+import { t, tx, verbatim } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { VhostSelector } from "./paging";
@@ -11,12 +12,12 @@ import { StatusMessage } from "./status-message";
 const POLL_INTERVAL_MS = 3_000;
 
 const APPLY_TO = {
-  all: "queues and exchanges",
-  queues: "queues of any type",
-  classic_queues: "classic queues",
-  quorum_queues: "quorum queues",
-  streams: "streams",
-  exchanges: "exchanges",
+  all: t("queues and exchanges"),
+  queues: t("queues of any type"),
+  classic_queues: t("classic queues"),
+  quorum_queues: t("quorum queues"),
+  streams: t("streams"),
+  exchanges: t("exchanges"),
 };
 
 /** Lists and edits the policies of a virtual host. */
@@ -35,31 +36,31 @@ export function Policies({ vhost }: { vhost: string }) {
   return (
     <>
       <div class="title">
-        <p>A policy configures all queues and exchanges whose names match its pattern. If several match, the highest priority wins.</p>
+        <p>{t("A policy configures all queues and exchanges whose names match its pattern. If several match, the highest priority wins.")}</p>
         <VhostSelector page={["admin", "policies"]} vhost={vhost} />
         {canWrite && !notFound && (
           <button type="button" onClick={() => setEdited({})}>
-            New policy…
+            {t("New policy…")}
           </button>
         )}
       </div>
       <StatusMessage text={statusText} />
       {notFound ? (
-        <p class="panel notice">This virtual host does not exist.</p>
+        <p class="panel notice">{t("This virtual host does not exist.")}</p>
       ) : policies === null ? null : policies.length === 0 ? (
-        <p class="panel notice">No policies. Queues use the arguments that they were declared with.</p>
+        <p class="panel notice">{t("No policies. Queues use the arguments that they were declared with.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">Policy</th>
-                <th scope="col">Pattern</th>
-                <th scope="col">Applies to</th>
+                <th scope="col">{t("Policy")}</th>
+                <th scope="col">{t("Pattern")}</th>
+                <th scope="col">{t("Applies to")}</th>
                 <th scope="col" class="number">
-                  Priority
+                  {t("Priority")}
                 </th>
-                <th scope="col">Settings</th>
+                <th scope="col">{t("Settings")}</th>
                 {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
@@ -68,7 +69,7 @@ export function Policies({ vhost }: { vhost: string }) {
                 <tr key={each.operator + each.name}>
                   <th scope="row" class="name">
                     <Text value={each.name} />
-                    {each.operator && <span class="tag">operator policy</span>}
+                    {each.operator && <span class="tag">{t("operator policy")}</span>}
                   </th>
                   <td class="name">
                     <code>
@@ -76,7 +77,7 @@ export function Policies({ vhost }: { vhost: string }) {
                     </code>
                   </td>
                   <td>{(APPLY_TO as Record<string, string>)[each.applyTo] ?? each.applyTo}</td>
-                  <td class="number" data-label="priority">
+                  <td class="number" data-label={t("priority")}>
                     {each.priority}
                   </td>
                   <td class="name">
@@ -85,11 +86,11 @@ export function Policies({ vhost }: { vhost: string }) {
                   {canWrite && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit policy ${plainText(each.name)}`} onClick={() => setEdited(each)}>
-                          Edit…
+                        <button type="button" aria-label={t("Edit policy {name}", { name: plainText(each.name) })} onClick={() => setEdited(each)}>
+                          {t("Edit…")}
                         </button>
-                        <button type="button" class="danger" aria-label={`Delete policy ${plainText(each.name)}`} onClick={() => setRemoved(each)}>
-                          Delete…
+                        <button type="button" class="danger" aria-label={t("Delete policy {name}", { name: plainText(each.name) })} onClick={() => setRemoved(each)}>
+                          {t("Delete…")}
                         </button>
                       </div>
                     </td>
@@ -103,19 +104,17 @@ export function Policies({ vhost }: { vhost: string }) {
       {edited !== null && <PolicyForm vhost={vhost} policy={edited} onResult={onResult} close={() => setEdited(null)} />}
       {removed !== null && (
         <Dialog
-          title="Delete policy"
-          action="Delete"
+          title={t("Delete policy")}
+          action={t("Delete")}
           danger
           close={() => setRemoved(null)}
           run={async () => {
             await api.deletePolicy(vhost, removed.name, removed.operator);
-            onResult(`The policy ${plainText(removed.name)} was deleted.`);
+            onResult(t("The policy {name} was deleted.", { name: plainText(removed.name) }));
           }}
         >
           <p>
-            Queues and exchanges that match <Text value={removed.pattern} /> immediately lose the settings of{" "}
-            <Text value={removed.name} />: <Text value={shown(removed.definition)} max={1_000} />. Queues without a limit can
-            keep growing, and rejected messages are dropped if there is no dead letter exchange.
+            {tx("Queues and exchanges that match {pattern} immediately lose the settings of {name}: {definition}. Queues without a limit can keep growing, and rejected messages are dropped if there is no dead letter exchange.", { pattern: <Text value={removed.pattern} />, name: <Text value={removed.name} />, definition: <Text value={shown(removed.definition)} max={1_000} /> })}
           </p>
         </Dialog>
       )}
@@ -150,32 +149,32 @@ export function PolicyForm({ vhost, policy, about, onResult, close }: FormProps)
       definition: settingsOf(fields),
       operator: policy.operator ?? fields.has("operator"),
     });
-    onResult(isNew ? `The policy ${plainText(name)} is in effect.` : `The policy ${plainText(name)} was updated.`);
+    onResult(isNew ? t("The policy {name} is in effect.", { name: plainText(name) }) : t("The policy {name} was updated.", { name: plainText(name) }));
   };
   return (
-    <Dialog title={isNew ? "New policy" : "Edit policy"} action={isNew ? "Create" : "Save"} close={close} run={run}>
+    <Dialog title={isNew ? t("New policy") : t("Edit policy")} action={isNew ? t("Create") : t("Save")} close={close} run={run}>
       {about !== undefined && <p>{about}</p>}
       {isNew ? (
-        <Field label="Name" name="name" value={policy.name} required />
+        <Field label={t("Name")} name="name" value={policy.name} required />
       ) : (
         <p>
           <Text value={policy.name!} />
         </p>
       )}
       <Field
-        label="Pattern"
+        label={t("Pattern")}
         name="pattern"
         value={policy.pattern}
         required
-        placeholder="^orders\."
-        note="A regular expression. For example, ^orders\. matches names that start with “orders.”"
+        placeholder={verbatim("^orders\\.")}
+        note={t("A regular expression. For example, ^orders\\. matches names that start with “orders.”")}
       />
       <div class="pairs">
-        <Choice label="Applies to" name="applyTo" value={policy.applyTo ?? "queues"} choices={APPLY_TO} />
-        <Field label="Priority" name="priority" type="number" value={policy.priority ?? 0} />
+        <Choice label={t("Applies to")} name="applyTo" value={policy.applyTo ?? "queues"} choices={APPLY_TO} />
+        <Field label={t("Priority")} name="priority" type="number" value={policy.priority ?? 0} />
       </div>
       <Settings of={policy.definition ?? {}} />
-      {isNew && <Check label="Operator policy: caps the values of other policies and arguments" name="operator" />}
+      {isNew && <Check label={t("Operator policy: caps the values of other policies and arguments")} name="operator" />}
     </Dialog>
   );
 }

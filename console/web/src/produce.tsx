@@ -1,6 +1,7 @@
 import type { RecordHeader, ScannedRecord } from "./api/schema";
 import { Dialog, InputError } from "./dialog";
 import { Check, Choice, editedTextOf, Field, textOf } from "./forms";
+import { t } from "./i18n";
 import { plainText } from "./text";
 import { type TopicDetails, topicApi } from "./topic-api";
 
@@ -18,7 +19,7 @@ function parseHeaders(lines: string): RecordHeader[] {
   return lines.split("\n").filter((line) => line.trim() !== "").map((line) => {
     const at = line.indexOf("=");
     if (at < 0) {
-      throw new InputError(`A header must be name=value: ${plainText(line)}`);
+      throw new InputError(t("A header must be name=value: {line}", { line: plainText(line) }));
     }
     return { name: line.slice(0, at), value: line.slice(at + 1), encoding: "text" };
   });
@@ -35,7 +36,7 @@ export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
       try {
         JSON.parse(value);
       } catch (failure) {
-        throw new InputError(`The value is not JSON: ${(failure as Error).message}`);
+        throw new InputError(t("The value is not JSON: {message}", { message: (failure as Error).message }));
       }
     }
     // An input drops line breaks, so an unchanged key is taken from the original.
@@ -48,21 +49,21 @@ export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
       ...(partition !== "" && { partition: Number(partition) }),
     });
     if (result.outcome !== "stored") {
-      throw new InputError(`${result.outcome === "unknown" ? "The record may have been stored" : "The record was rejected"}: ${result.error}`);
+      throw new InputError(result.outcome === "unknown" ? t("The record may have been stored: {error}", { error: result.error }) : t("The record was rejected: {error}", { error: result.error }));
     }
-    onResult(`Produced to partition ${result.partition} at offset ${result.offset}.`);
+    onResult(t("Produced to partition {partition} at offset {offset}.", { partition: result.partition, offset: result.offset }));
   };
   return (
-    <Dialog title={"Produce to " + plainText(topic.name)} action="Produce" close={close} run={produce}>
+    <Dialog title={t("Produce to {name}", { name: plainText(topic.name) })} action={t("Produce")} close={close} run={produce}>
       <div class="pairs">
-        <Field label="Key" name="recordKey" value={copyOf?.key ?? ""} placeholder="none" />
-        <Choice label="Key format" name="keyFormat" value={copyOf?.keyEncoding ?? "text"} choices={{ text: "Text", base64: "Base64" }} />
-        <Field label="Partition" name="toPartition" type="number" min={0} max={topic.partitions.length - 1} placeholder="by key" />
-        <Choice label="Value format" name="format" value={copyOf?.payload === null ? "tombstone" : (copyOf?.encoding ?? "text")} choices={{ text: "Text", json: "JSON", base64: "Base64", tombstone: "Tombstone (no value)" }} />
+        <Field label={t("Key")} name="recordKey" value={copyOf?.key ?? ""} placeholder={t("none")} />
+        <Choice label={t("Key format")} name="keyFormat" value={copyOf?.keyEncoding ?? "text"} choices={{ text: t("Text"), base64: "Base64" }} />
+        <Field label={t("Partition")} name="toPartition" type="number" min={0} max={topic.partitions.length - 1} placeholder={t("by key")} />
+        <Choice label={t("Value format")} name="format" value={copyOf?.payload === null ? "tombstone" : (copyOf?.encoding ?? "text")} choices={{ text: t("Text"), json: "JSON", base64: "Base64", tombstone: t("Tombstone (no value)") }} />
       </div>
-      <Field label="Value" name="value" rows={9} value={copyOf?.payload ?? ""} />
-      <Field label="Headers" name="headers" rows={2} placeholder="name=value, one per line" />
-      {copyOf !== null && copyOf.headers.length > 0 && <Check label="Keep the headers of the original" name="keepHeaders" on />}
+      <Field label={t("Value")} name="value" rows={9} value={copyOf?.payload ?? ""} />
+      <Field label={t("Headers")} name="headers" rows={2} placeholder={t("name=value, one per line")} />
+      {copyOf !== null && copyOf.headers.length > 0 && <Check label={t("Keep the headers of the original")} name="keepHeaders" on />}
     </Dialog>
   );
 }

@@ -1,6 +1,7 @@
 import { api } from "./api";
 import { count, figure } from "./format";
 import { linkWithParams } from "./hash-router";
+import { t } from "./i18n";
 import { usePolled } from "./polling";
 import { Text } from "./text";
 
@@ -27,24 +28,24 @@ export function ProtocolCards({ selected = "" }: { selected?: string }) {
   }
   const used = value.items.filter((each) => each.requests > 0 || each.connections > 0 || each.protocol === selected);
   return (
-    <nav class="protocols" aria-label="Protocols">
+    <nav class="protocols" aria-label={t("Protocols")}>
       {used.map(({ protocol, connections, requestRate, errorRate }) => (
         <a
           key={protocol}
           class="panel"
-          aria-label={protocol + " connections"}
+          aria-label={t("{protocol} connections", { protocol })}
           aria-current={protocol === selected ? "true" : undefined}
           href={linkWithParams({ protocol: protocol === selected ? "" : protocol }, "connections")}
         >
           <strong>{protocol}</strong>
           <span class="figure">
-            {figure(requestRate)} <small>requests/s</small>
+            {figure(requestRate)} <small>{t("requests/s")}</small>
           </span>
-          <small>{count(connections)} connected</small>
-          <small class={errorRate > 0 ? "bad" : ""}>{figure(errorRate)} errors/s</small>
+          <small>{t("{count} connected", { count: count(connections) })}</small>
+          <small class={errorRate > 0 ? "bad" : ""}>{t("{errorRate} errors/s", { errorRate: figure(errorRate) })}</small>
         </a>
       ))}
-      {value.warnings.length > 0 && <small title={value.warnings.join(" ")}>Some nodes are missing from these totals.</small>}
+      {value.warnings.length > 0 && <small title={value.warnings.join(" ")}>{t("Some nodes are missing from these totals.")}</small>}
     </nav>
   );
 }

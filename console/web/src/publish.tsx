@@ -2,6 +2,7 @@ import { api } from "./api";
 import { Dialog } from "./dialog";
 import { textOf, parseTypedLines } from "./forms";
 import { pluralize } from "./format";
+import { t, tx } from "./i18n";
 import { Text } from "./text";
 
 interface Props {
@@ -26,34 +27,34 @@ export function Publish({ vhost, exchange, routingKey, onResult, close }: Props)
       persistent: fields.has("persistent"),
       ...(contentType === "" ? {} : { contentType }),
     });
-    onResult(queues === 0 ? "The message was not routed to any queue and was dropped." : `Published to ${pluralize(queues, "queue")}.`);
+    onResult(queues === 0 ? t("The message was not routed to any queue and was dropped.") : t("Published to {queues}.", { queues: pluralize(queues, "queue") }));
   };
   return (
-    <Dialog title="Publish a message" action="Publish" close={close} run={run}>
+    <Dialog title={t("Publish a message")} action={t("Publish")} close={close} run={run}>
       {routingKey === undefined ? (
         <label>
-          Routing key
+          {t("Routing key")}
           <input name="routingKey" maxLength={255} autocomplete="off" spellcheck={false} />
         </label>
       ) : (
         <p>
-          To the queue <Text value={routingKey} />, through the default exchange.
+          {tx("To the queue {routingKey}, through the default exchange.", { routingKey: <Text value={routingKey} /> })}
         </p>
       )}
       <label>
-        Payload
+        {t("Payload")}
         <textarea name="payload" rows={6} spellcheck={false} />
       </label>
       <label>
-        Content type
-        <input name="contentType" placeholder="none" maxLength={255} autocomplete="off" spellcheck={false} />
+        {t("Content type")}
+        <input name="contentType" placeholder={t("none")} maxLength={255} autocomplete="off" spellcheck={false} />
       </label>
       <label>
-        Headers
-        <textarea name="headers" rows={2} placeholder="name=value, one per line" spellcheck={false} />
+        {t("Headers")}
+        <textarea name="headers" rows={2} placeholder={t("name=value, one per line")} spellcheck={false} />
       </label>
       <label class="check">
-        <input name="persistent" type="checkbox" defaultChecked /> Persistent
+        <input name="persistent" type="checkbox" defaultChecked /> {t("Persistent")}
       </label>
     </Dialog>
   );

@@ -4,6 +4,7 @@ import { api, ApiError, type Consumer, type Policy, type Queue as QueueInfo } fr
 import { Bindings } from "./bindings";
 import { Dialog } from "./dialog";
 import { ago, bytes, count, pluralize, span } from "./format";
+import { fromNode, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { Messages } from "./messages";
@@ -49,7 +50,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
   return (
     <div class="listing">
       <a class="up" href={linkBack("queues", vhost)}>
-        All queues
+        {t("All queues")}
       </a>
       <div class="title">
         <h1>
@@ -57,32 +58,32 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
         </h1>
         {queue !== null && (
           <p>
-            {queue.type}
+            {fromNode(queue.type)}
             <Tags queue={queue} />
           </p>
         )}
         {queue !== null && canWrite && !notFound && (
           <div class="buttons">
             <button type="button" onClick={() => setOpenDialog("publish")}>
-              Publish…
+              {t("Publish…")}
             </button>
             {!queue.exclusive && (
               <>
                 <button type="button" onClick={() => setOpenDialog("limits")}>
-                  Edit limits…
+                  {t("Edit limits…")}
                 </button>
                 {queue.type !== "stream" && (
                   <>
                     <button type="button" onClick={() => setOpenDialog("move")}>
-                      Move messages…
+                      {t("Move messages…")}
                     </button>
                     <button type="button" class="danger" onClick={() => setOpenDialog("purge")}>
-                      Purge…
+                      {t("Purge…")}
                     </button>
                   </>
                 )}
                 <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
-                  Delete…
+                  {t("Delete…")}
                 </button>
               </>
             )}
@@ -91,7 +92,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
       </div>
       <StatusMessage text={statusText} />
       {notFound ? (
-        <p class="panel notice">This queue does not exist.</p>
+        <p class="panel notice">{t("This queue does not exist.")}</p>
       ) : (
         queue !== null && (
           <>
@@ -113,25 +114,24 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
       {openDialog === "limits" && queue !== null && <Limits queue={queue} onResult={setStatusText} close={close} />}
       {openDialog === "purge" && queue !== null && (
         <Dialog
-          title="Purge queue"
-          action="Purge"
+          title={t("Purge queue")}
+          action={t("Purge")}
           danger
           close={close}
           run={async () => {
             const { messages } = await api.purgeQueue(vhost, name);
-            setStatusText(`${pluralize(messages, "message")} purged.`);
+            setStatusText(t("{messages} purged.", { messages: pluralize(messages, "message") }));
           }}
         >
           <p>
-            {pluralize(queue.ready, "ready message")} in the queue <Text value={name} /> will be deleted. Unacked messages
-            are kept.
+            {tx("{readyMessages} in the queue {name} will be deleted. Unacked messages are kept.", { readyMessages: pluralize(queue.ready, "ready message"), name: <Text value={name} /> })}
           </p>
         </Dialog>
       )}
       {openDialog === "delete" && queue !== null && (
         <Dialog
-          title="Delete queue"
-          action="Delete"
+          title={t("Delete queue")}
+          action={t("Delete")}
           danger
           close={close}
           run={async () => {
@@ -140,8 +140,8 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           }}
         >
           <p>
-            The queue <Text value={name} /> will be deleted with its bindings and {pluralize(queue.ready + queue.unacked, "message")}.
-            {queue.consumers > 0 && ` ${pluralize(queue.consumers, "consumer")} will be cancelled.`}
+            {tx("The queue {name} will be deleted with its bindings and {messages}.", { name: <Text value={name} />, messages: pluralize(queue.ready + queue.unacked, "message") })}
+            {queue.consumers > 0 && <> {t("{consumers} will be cancelled.", { consumers: pluralize(queue.consumers, "consumer") })}</>}
           </p>
         </Dialog>
       )}
@@ -154,15 +154,15 @@ function Tiles({ queue }: { queue: QueueInfo }) {
   const isUnconsumed = queue.ready > 0 && queue.consumers === 0 && queue.type !== "stream";
   return (
     <dl class="tiles panel">
-      <Tile name="Ready" value={count(queue.ready)} note={lag(queue)} />
-      <Tile name="Unacked" value={count(queue.unacked)} />
-      <Tile name="Size" value={bytes(queue.bytes)} />
-      <Tile name="Consumers" value={count(queue.consumers)} warn={isUnconsumed} />
-      <Tile name="Published" value={perSecond(queue.publishRate)} note={`${count(queue.published)} total`} />
-      <Tile name="Acked" value={perSecond(queue.ackRate)} note={`${count(queue.acked)} total`} />
-      {queue.type !== "stream" && <Tile name="Redelivered" value={count(queue.redelivered)} />}
-      {queue.endOffset !== undefined && <Tile name="Next offset" value={count(queue.endOffset)} />}
-      {queue.duplicates > 0 && <Tile name="Duplicates" value={count(queue.duplicates)} note="dropped" />}
+      <Tile name={t("Ready")} value={count(queue.ready)} note={lag(queue)} />
+      <Tile name={t("Unacked")} value={count(queue.unacked)} />
+      <Tile name={t("Size")} value={bytes(queue.bytes)} />
+      <Tile name={t("Consumers")} value={count(queue.consumers)} warn={isUnconsumed} />
+      <Tile name={t("Published")} value={perSecond(queue.publishRate)} note={t("{count} total", { count: count(queue.published) })} />
+      <Tile name={t("Acked")} value={perSecond(queue.ackRate)} note={t("{count} total", { count: count(queue.acked) })} />
+      {queue.type !== "stream" && <Tile name={t("Redelivered")} value={count(queue.redelivered)} />}
+      {queue.endOffset !== undefined && <Tile name={t("Next offset")} value={count(queue.endOffset)} />}
+      {queue.duplicates > 0 && <Tile name={t("Duplicates")} value={count(queue.duplicates)} note={t("dropped")} />}
     </dl>
   );
 }
@@ -172,43 +172,43 @@ function Tiles({ queue }: { queue: QueueInfo }) {
  */
 function lag(queue: QueueInfo): string {
   if (queue.type === "stream") {
-    return "retained";
+    return t("retained");
   }
   const gain = queue.deliverRate - queue.publishRate;
   if (queue.ready === 0 || queue.consumers === 0) {
     return "";
   }
-  return gain > 0.01 ? `empty in ${ago((queue.ready / gain) * 1_000)}` : "not shrinking";
+  return gain > 0.01 ? t("empty in {duration}", { duration: ago((queue.ready / gain) * 1_000) }) : t("not shrinking");
 }
 
 function Plots({ history }: { history: Sample[] }) {
   return (
     <>
       <h2 class="span">
-        Last five minutes
-        {history.length < HISTORY && <small>recorded while this page is open</small>}
+        {t("Last five minutes")}
+        {history.length < HISTORY && <small>{t("recorded while this page is open")}</small>}
       </h2>
       <div class="plots four">
-        <Plot title="Ready" hint="Messages ready for delivery" history={history} value={(s) => s.ready} format={count} minScale={10} />
+        <Plot title={t("Ready")} hint={t("Messages ready for delivery")} history={history} value={(s) => s.ready} format={count} minScale={10} />
         <Plot
-          title="Unacked"
-          hint="Messages delivered but not yet acknowledged"
+          title={t("Unacked")}
+          hint={t("Messages delivered but not yet acknowledged")}
           history={history}
           value={(s) => s.unacked}
           format={count}
           minScale={10}
         />
         <Plot
-          title="Published"
-          hint="Messages accepted by the queue"
+          title={t("Published")}
+          hint={t("Messages accepted by the queue")}
           history={history}
           value={(s) => s.publishRate}
           format={perSecond}
           minScale={1}
         />
         <Plot
-          title="Delivered"
-          hint="Messages delivered to consumers"
+          title={t("Delivered")}
+          hint={t("Messages delivered to consumers")}
           history={history}
           value={(s) => s.deliverRate}
           format={perSecond}
@@ -231,26 +231,26 @@ function Consumers({ queue }: { queue: QueueInfo }) {
   }
   const stream = queue.type === "stream";
   return (
-    <section aria-label="Consumers">
+    <section class="queue-consumers" aria-label={t("Consumers")}>
       <h2>
-        Consumers
-        <small>{value.found > value.items.length && `the first ${value.items.length} of ${count(value.found)}`}</small>
+        {t("Consumers")}
+        <small>{value.found > value.items.length && t("the first {count} of {total}", { count: value.items.length, total: count(value.found) })}</small>
       </h2>
       {value.items.length === 0 ? (
-        <p class="panel notice">This queue has no consumers.</p>
+        <p class="panel notice">{t("This queue has no consumers.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="consumers">
             <thead>
               <tr>
-                <th scope="col">Client</th>
-                <th scope="col">Tag</th>
-                <th scope="col" class="number">Prefetch</th>
-                <th scope="col" class="number" title="Delivered on its channel and not acknowledged">Unacked</th>
+                <th scope="col">{t("Client")}</th>
+                <th scope="col">{t("Tag")}</th>
+                <th scope="col" class="number">{t("Prefetch")}</th>
+                <th scope="col" class="number" title={t("Delivered on its channel and not acknowledged")}>{t("Unacked")}</th>
                 {stream && (
                   <>
-                    <th scope="col" class="number" title="Offset of the next message to deliver">Next offset</th>
-                    <th scope="col" class="number" title="Stream messages not yet delivered to this consumer">Lag</th>
+                    <th scope="col" class="number" title={t("Offset of the next message to deliver")}>{t("Next offset")}</th>
+                    <th scope="col" class="number" title={t("Stream messages not yet delivered to this consumer")}>{t("Lag")}</th>
                   </>
                 )}
               </tr>
@@ -275,16 +275,16 @@ function ConsumerRow({ consumer, stream }: { consumer: Consumer; stream: boolean
           <Text value={consumer.client || consumer.connectionName} />
         </a>
         <span class="faint">
-          channel {consumer.channel}, user <Text value={consumer.user} />
+          {tx("channel {channel}, user {user}", { channel: consumer.channel, user: <Text value={consumer.user} /> })}
         </span>
       </th>
       <td class="name">
         <Text value={consumer.tag} />
-        {consumer.exclusive && <span class="tag">exclusive</span>}
-        {!consumer.active && <span class="tag">standby</span>}
+        {consumer.exclusive && <span class="tag">{t("exclusive")}</span>}
+        {!consumer.active && <span class="tag">{t("standby")}</span>}
       </td>
-      <td class="number">{consumer.prefetch === 0 ? "no limit" : count(consumer.prefetch)}</td>
-      <td class="number">{consumer.autoAck ? "auto-ack" : count(consumer.channelUnacked)}</td>
+      <td class="number">{consumer.prefetch === 0 ? t("no limit") : count(consumer.prefetch)}</td>
+      <td class="number">{consumer.autoAck ? t("auto-ack") : count(consumer.channelUnacked)}</td>
       {stream && (
         <>
           <td class="number">{consumer.nextOffset === undefined ? "–" : count(consumer.nextOffset)}</td>
@@ -305,8 +305,8 @@ function BindingsOf({ queue, onResult }: { queue: QueueInfo; onResult: (what: st
   return value === null ? null : (
     <Bindings
       vhost={queue.vhost}
-      title="Bindings"
-      none="No bindings. Only the default exchange routes to this queue, by its name."
+      title={t("Bindings")}
+      none={t("No bindings. Only the default exchange routes to this queue, by its name.")}
       bindings={value}
       other="source"
       onResult={onResult}
@@ -323,14 +323,14 @@ function Replicas({ queue }: { queue: QueueInfo }) {
   }
   const down = members.filter((node) => !(queue.online ?? []).includes(node));
   return (
-    <section aria-label="Replicas">
-      <h2>Replicas</h2>
+    <section aria-label={t("Replicas")}>
+      <h2>{t("Replicas")}</h2>
       <div class="panel">
         <FieldTable
           fields={{
-            leader: queue.leader ?? "none",
-            replicas: members.join(", "),
-            ...(down.length === 0 ? {} : { down: down.join(", ") }),
+            [t("leader")]: queue.leader ?? t("none"),
+            [t("replicas")]: members.join(", "),
+            ...(down.length === 0 ? {} : { [t("down")]: down.join(", ") }),
           }}
         />
       </div>
@@ -342,22 +342,22 @@ function Settings({ queue }: { queue: QueueInfo }) {
   const settings = labelSettings(queue.settings ?? {});
   const declared = queue.arguments;
   const policies = {
-    ...(queue.policy === "" ? {} : { policy: queue.policy }),
-    ...(queue.operatorPolicy === "" ? {} : { "operator policy": queue.operatorPolicy }),
+    ...(queue.policy === "" ? {} : { [t("policy")]: queue.policy }),
+    ...(queue.operatorPolicy === "" ? {} : { [t("operator policy")]: queue.operatorPolicy }),
   };
   const nothing = Object.keys({ ...settings, ...declared, ...policies }).length === 0;
   return (
-    <section aria-label="Settings">
-      <h2>Settings</h2>
+    <section aria-label={t("Settings")}>
+      <h2>{t("Settings")}</h2>
       {nothing ? (
-        <p class="panel notice">No limits, dead-lettering or arguments.</p>
+        <p class="panel notice">{t("No limits, dead-lettering or arguments.")}</p>
       ) : (
         <div class="panel">
           {Object.keys(settings).length > 0 && <FieldTable fields={settings} />}
           {Object.keys(policies).length > 0 && <FieldTable fields={policies} />}
           {Object.keys(declared).length > 0 && (
             <>
-              <p class="caption">Declared arguments</p>
+              <p class="caption">{t("Declared arguments")}</p>
               <FieldTable fields={declared} />
             </>
           )}
@@ -368,26 +368,26 @@ function Settings({ queue }: { queue: QueueInfo }) {
 }
 
 const LIMITS: Record<string, [string, (n: number) => string]> = {
-  messageTtlMs: ["Message TTL", exactDuration],
-  expiresMs: ["Expires when unused for", exactDuration],
-  maxLength: ["Max length (ready messages)", count],
-  maxBytes: ["Max length (ready bytes)", (n) => bytes(n)],
-  maxPriority: ["Max priority", count],
-  deliveryLimit: ["Delivery limit", (n) => pluralize(n, "failed delivery", "failed deliveries")],
-  maxAgeMs: ["Max age", exactDuration],
-  consumerTimeoutMs: ["Consumer timeout", (n) => (n === 0 ? "no limit" : exactDuration(n))],
+  messageTtlMs: [t("Message TTL"), exactDuration],
+  expiresMs: [t("Expires when unused for"), exactDuration],
+  maxLength: [t("Max length (ready messages)"), count],
+  maxBytes: [t("Max length (ready bytes)"), (n) => bytes(n)],
+  maxPriority: [t("Max priority"), count],
+  deliveryLimit: [t("Delivery limit"), (n) => pluralize(n, "failed delivery", "failed deliveries")],
+  maxAgeMs: [t("Max age"), exactDuration],
+  consumerTimeoutMs: [t("Consumer timeout"), (n) => (n === 0 ? t("no limit") : exactDuration(n))],
 };
 
 const SETTING_LABELS: Record<string, string> = {
-  overflow: "Overflow behaviour",
-  deadLetterExchange: "Dead letter exchange",
-  deadLetterRoutingKey: "Dead letter routing key",
-  singleActiveConsumer: "Single active consumer",
+  overflow: t("Overflow behaviour"),
+  deadLetterExchange: t("Dead letter exchange"),
+  deadLetterRoutingKey: t("Dead letter routing key"),
+  singleActiveConsumer: t("Single active consumer"),
 };
 
 /** Formats a duration exactly: `3 s`, not `3.0 s`. */
 function exactDuration(ms: number): string {
-  return ms % 1_000 !== 0 || ms === 0 ? `${count(ms)} ms` : span(ms);
+  return ms % 1_000 !== 0 || ms === 0 ? t("{count} ms", { count: count(ms) }) : span(ms);
 }
 
 /** Labels and formats the effective settings. An unknown setting keeps its API name. */
@@ -398,7 +398,7 @@ function labelSettings(settings: NonNullable<QueueInfo["settings"]>): Record<str
     if (limit !== undefined && typeof value === "number") {
       labelled[limit[0]] = limit[1](value);
     } else {
-      labelled[SETTING_LABELS[name] ?? name] = name === "deadLetterExchange" && value === "" ? "(default)" : value;
+      labelled[SETTING_LABELS[name] ?? name] = name === "deadLetterExchange" && value === "" ? t("(default)") : value;
     }
   }
   return labelled;
@@ -417,10 +417,10 @@ function Limits({ queue, onResult, close }: { queue: QueueInfo; onResult: (what:
     ? present
     : { name: freeName(queue.name, policies), pattern, applyTo: "queues", priority: (present?.priority ?? 0) + 1, definition: present?.definition ?? {} };
   const about = own
-    ? "This policy applies only to this queue."
+    ? t("This policy applies only to this queue.")
     : present === undefined
-      ? "A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies."
-      : `The policy ${plainText(present.name)} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.`;
+      ? t("A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies.")
+      : t("The policy {name} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.", { name: plainText(present.name) });
   return <PolicyForm vhost={queue.vhost} policy={policy} about={about} onResult={onResult} close={close} />;
 }
 
@@ -469,24 +469,24 @@ function Move({ queue, onResult, close }: { queue: QueueInfo; onResult: (what: s
       all = moved === 0 ? Math.min(openDialog, part.ready) : all;
       moved += part.moved;
       stopped = part.stopped;
-      setProgress(`${count(moved)} of ${count(all)} moved`);
+      setProgress(t("{count} of {total} moved", { count: count(moved), total: count(all) }));
       if (part.moved === 0) {
         break;
       }
     }
     if (stopped !== "") {
-      throw new ApiError(409, `${pluralize(moved, "message")} moved before the move stopped: ${stopped}`);
+      throw new ApiError(409, t("{messages} moved before the move stopped: {stopped}", { messages: pluralize(moved, "message"), stopped }));
     }
-    onResult(`${pluralize(moved, "message")} moved to ${plainText(target)}.`);
+    onResult(t("{messages} moved to {target}.", { messages: pluralize(moved, "message"), target: plainText(target) }));
   };
   return (
-    <Dialog title="Move messages" action="Move" close={close} run={run}>
+    <Dialog title={t("Move messages")} action={t("Move")} close={close} run={run}>
       <p>
-        Moves messages from the head of <Text value={queue.name} />, in order and unchanged.
-        {isDeadLetter && " The first message is a dead letter, so its original queue is filled in as the target."}
+        {tx("Moves messages from the head of {name}, in order and unchanged.", { name: <Text value={queue.name} /> })}{" "}
+        {isDeadLetter && t("The first message is a dead letter, so its original queue is filled in as the target.")}
       </p>
       <label>
-        Target queue
+        {t("Target queue")}
         <input
           name="target"
           required
@@ -497,8 +497,8 @@ function Move({ queue, onResult, close }: { queue: QueueInfo; onResult: (what: s
         />
       </label>
       <label>
-        Max messages
-        <input name="limit" type="number" min="1" placeholder={`all ${count(queue.ready)}`} />
+        {t("Max messages")}
+        <input name="limit" type="number" min="1" placeholder={t("all {count}", { count: count(queue.ready) })} />
       </label>
       {progress !== "" && <p role="status">{progress}</p>}
     </Dialog>

@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { link } from "./hash-router";
 import { api, type Queue } from "./api";
-import { bytes, count, pluralize, figure } from "./format";
+import { bytes, count, figure, pluralize, rateOf } from "./format";
+import { clauses, fromNode, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { NewQueue } from "./new-queue";
@@ -14,7 +15,7 @@ import { StatusMessage } from "./status-message";
 
 const POLL_INTERVAL_MS = 1_000;
 
-export const perSecond = (n: number) => figure(n) + "/s";
+export const perSecond = (n: number) => rateOf(figure(n));
 
 /** Lists the queues of a virtual host with their current stats. */
 export function Queues({ vhost }: { vhost: string }) {
@@ -32,18 +33,17 @@ export function Queues({ vhost }: { vhost: string }) {
   return (
     <div class="listing">
       <div class="title">
-        <h1>Queues</h1>
+        <h1>{t("Queues")}</h1>
         {overview !== null && (
           <p>
-            {pluralize(overview.messaging.queues, "queue")}, {pluralize(overview.messaging.consumers, "consumer")},{" "}
-            {pluralize(overview.messaging.ready, "message")} ready
+            {clauses(pluralize(overview.messaging.queues, "queue"), pluralize(overview.messaging.consumers, "consumer"), t("{messages} ready", { messages: pluralize(overview.messaging.ready, "message") }))}
           </p>
         )}
         <VhostSelector page={["queues"]} vhost={vhost} />
-        <Search label="Find a queue" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a queue")} value={list.part.name} onInput={list.find} />
         {live.canWrite && !notFound && (
           <button type="button" onClick={() => setOpenDialog(true)}>
-            New queue…
+            {t("New queue…")}
           </button>
         )}
       </div>
@@ -52,32 +52,32 @@ export function Queues({ vhost }: { vhost: string }) {
       <TimeRangeTitle />
       <div class="plots four">
         <Plot
-          title="Ready"
-          hint="Messages ready for delivery in all queues"
+          title={t("Ready")}
+          hint={t("Messages ready for delivery in all queues")}
           {...metrics}
           value={(s) => s.ready}
           format={count}
           minScale={10}
         />
         <Plot
-          title="Unacked"
-          hint="Messages delivered but not yet acknowledged"
+          title={t("Unacked")}
+          hint={t("Messages delivered but not yet acknowledged")}
           {...metrics}
           value={(s) => s.unacked}
           format={count}
           minScale={10}
         />
         <Plot
-          title="Published"
-          hint="Messages accepted by queues; a message routed to three queues counts three times"
+          title={t("Published")}
+          hint={t("Messages accepted by queues; a message routed to three queues counts three times")}
           {...metrics}
           value={(s) => s.publishedPerS}
           format={perSecond}
           minScale={1}
         />
         <Plot
-          title="Delivered"
-          hint="Messages delivered to consumers"
+          title={t("Delivered")}
+          hint={t("Messages delivered to consumers")}
           {...metrics}
           value={(s) => s.deliveredPerS}
           format={perSecond}
@@ -85,28 +85,28 @@ export function Queues({ vhost }: { vhost: string }) {
         />
       </div>
       {notFound ? (
-        <p class="panel notice">This virtual host does not exist.</p>
+        <p class="panel notice">{t("This virtual host does not exist.")}</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (
         <FirstQueue />
       ) : page.found === 0 ? (
-        <p class="panel notice list">No queue name matches the search.</p>
+        <p class="panel notice list">{t("No queue name matches the search.")}</p>
       ) : (
         <div class="list">
           <div class="panel scroll">
             <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <SortableHeading list={list} by="name">Queue</SortableHeading>
-                  <SortableHeading list={list} by="type">Type</SortableHeading>
-                  <SortableHeading list={list} by="ready" number>Ready</SortableHeading>
-                  <SortableHeading list={list} by="unacked" number>Unacked</SortableHeading>
-                  <SortableHeading list={list} by="bytes" number>Size</SortableHeading>
-                  <SortableHeading list={list} by="consumers" number>Consumers</SortableHeading>
-                  <SortableHeading list={list} by="publishRate" number>Published</SortableHeading>
-                  <SortableHeading list={list} by="deliverRate" number>Delivered</SortableHeading>
-                  <SortableHeading list={list} by="ackRate" number>Acked</SortableHeading>
+                  <SortableHeading list={list} by="name">{t("Queue")}</SortableHeading>
+                  <SortableHeading list={list} by="type">{t("Type")}</SortableHeading>
+                  <SortableHeading list={list} by="ready" number>{t("Ready")}</SortableHeading>
+                  <SortableHeading list={list} by="unacked" number>{t("Unacked")}</SortableHeading>
+                  <SortableHeading list={list} by="bytes" number>{t("Size")}</SortableHeading>
+                  <SortableHeading list={list} by="consumers" number>{t("Consumers")}</SortableHeading>
+                  <SortableHeading list={list} by="publishRate" number>{t("Published")}</SortableHeading>
+                  <SortableHeading list={list} by="deliverRate" number>{t("Delivered")}</SortableHeading>
+                  <SortableHeading list={list} by="ackRate" number>{t("Acked")}</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -132,14 +132,14 @@ function Row({ queue }: { queue: Queue }) {
         </a>
         <Tags queue={queue} />
       </th>
-      <td>{queue.type}</td>
-      <td class="number" data-label="ready">{count(queue.ready)}</td>
-      <td class={number(queue.unacked)} data-label="unacked">{count(queue.unacked)}</td>
-      <td class={number(queue.bytes)} data-label="size">{bytes(queue.bytes)}</td>
-      <td class={queue.consumers === 0 && queue.ready > 0 && queue.type !== "stream" ? "number warn" : number(queue.consumers)} data-label="consumers">{count(queue.consumers)}</td>
-      <td class={number(queue.publishRate)} data-label="published">{perSecond(queue.publishRate)}</td>
-      <td class={number(queue.deliverRate)} data-label="delivered">{perSecond(queue.deliverRate)}</td>
-      <td class={number(queue.ackRate)} data-label="acked">{perSecond(queue.ackRate)}</td>
+      <td>{fromNode(queue.type)}</td>
+      <td class="number" data-label={t("ready")}>{count(queue.ready)}</td>
+      <td class={number(queue.unacked)} data-label={t("unacked")}>{count(queue.unacked)}</td>
+      <td class={number(queue.bytes)} data-label={t("size")}>{bytes(queue.bytes)}</td>
+      <td class={queue.consumers === 0 && queue.ready > 0 && queue.type !== "stream" ? "number warn" : number(queue.consumers)} data-label={t("consumers")}>{count(queue.consumers)}</td>
+      <td class={number(queue.publishRate)} data-label={t("published")}>{perSecond(queue.publishRate)}</td>
+      <td class={number(queue.deliverRate)} data-label={t("delivered")}>{perSecond(queue.deliverRate)}</td>
+      <td class={number(queue.ackRate)} data-label={t("acked")}>{perSecond(queue.ackRate)}</td>
     </tr>
   );
 }
@@ -154,16 +154,16 @@ export function Tags({ queue }: { queue: Queue }) {
   return (
     <>
       {queue.state === "down" && (
-        <span class="tag warn" title="Its raft group is out of service. The queue accepts no requests, and its stats are the last known values.">
-          down
+        <span class="tag warn" title={t("Its raft group is out of service. The queue accepts no requests, and its stats are the last known values.")}>
+          {t("down")}
         </span>
       )}
-      {!queue.durable && <span class="tag">not durable</span>}
-      {queue.autoDelete && <span class="tag">auto-delete</span>}
-      {queue.exclusive && <span class="tag">exclusive</span>}
+      {!queue.durable && <span class="tag">{t("not durable")}</span>}
+      {queue.autoDelete && <span class="tag">{t("auto-delete")}</span>}
+      {queue.exclusive && <span class="tag">{t("exclusive")}</span>}
       {queue.policy !== "" && (
         <span class="tag">
-          policy <Text value={queue.policy} />
+          {tx("policy {policy}", { policy: <Text value={queue.policy} /> })}
         </span>
       )}
     </>
@@ -175,7 +175,7 @@ function FirstQueue() {
   const port = address === undefined ? "5672" : new URL(address).port || "5672";
   return (
     <div class="panel notice list">
-      <p>No queues. Applications declare their own queues: point a RabbitMQ client at this address.</p>
+      <p>{t("No queues. Applications declare their own queues: point a RabbitMQ client at this address.")}</p>
       <pre tabIndex={0}>{`spring.rabbitmq.addresses=amqp://${location.hostname}:${port}`}</pre>
     </div>
   );

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ApiError } from "./api";
 import type { ScannedRecord, ScannedRecords, TopicScan } from "./api/schema";
+import { t } from "./i18n";
 import { topicApi } from "./topic-api";
 
 const PAGE_SIZE = 50;
@@ -95,7 +96,7 @@ class RecordScan {
       await work();
       this.update({ busy: false, problem: "" });
     } catch (failure) {
-      this.update({ busy: false, problem: failure instanceof ApiError ? failure.message : "The node is not responding." });
+      this.update({ busy: false, problem: failure instanceof ApiError ? failure.message : t("The node is not responding.") });
     }
   }
 

@@ -4,6 +4,7 @@ import { errorMessage } from "./dialog";
 import { bytes, count, dateTimeMs, pluralize } from "./format";
 import { Check, Choice, Field, textOf } from "./forms";
 import { linkWithParams, setViewParams, useHashLocation } from "./hash-router";
+import { clauses, t, verbatim } from "./i18n";
 import { PayloadViewer, bytesOf } from "./payload-viewer";
 import { ProduceDialog } from "./produce";
 import { useRecordScan } from "./record-scan";
@@ -59,7 +60,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
     }
   };
   return (
-    <section aria-label="Records">
+    <section aria-label={t("Records")}>
       <form
         key={FILTERS.map(param).join("\n")}
         class="filters"
@@ -69,42 +70,40 @@ export function Records({ topic }: { topic: TopicDetails }) {
           restart(Object.fromEntries(FILTERS.map((name) => [name, textOf(fields, name)])));
         }}
       >
-        <Field label="Contains" name="contains" value={param("contains")} placeholder="text in a key, value or header" />
-        <Field label="Exact key" name="key" value={param("key")} placeholder="any" />
-        <Field label="Partition" name="partition" type="number" value={param("partition")} min={0} max={topic.partitions.length - 1} placeholder="all" />
-        <Choice label="Order" name="order" value={param("order")} choices={{ "": "Newest first", oldest: "Oldest first" }} />
-        <Field label="From offset or time" name="from" value={param("from")} placeholder="YYYY-MM-DD hh:mm" />
-        <Check label="Uncommitted" name="uncommitted" on={param("uncommitted") !== ""} />
-        <button type="submit" class="primary">Search</button>
+        <Field label={t("Contains")} name="contains" value={param("contains")} placeholder={t("text in a key, value or header")} />
+        <Field label={t("Exact key")} name="key" value={param("key")} placeholder={t("any")} />
+        <Field label={t("Partition")} name="partition" type="number" value={param("partition")} min={0} max={topic.partitions.length - 1} placeholder={t("all")} />
+        <Choice label={t("Order")} name="order" value={param("order")} choices={{ "": t("Newest first"), oldest: t("Oldest first") }} />
+        <Field label={t("From offset or time")} name="from" value={param("from")} placeholder={verbatim("YYYY-MM-DD hh:mm")} />
+        <Check label={t("Uncommitted")} name="uncommitted" on={param("uncommitted") !== ""} />
+        <button type="submit" class="primary">{t("Search")}</button>
       </form>
       <StatusMessage text={statusText} />
       <div class="title toolbar">
         <p>
-          {scan.trimmed && "The last loaded "}
-          {pluralize(scan.records.length, "record")}
-          {!isTailing && scan.remaining > 0 && `, ${count(scan.remaining)} more to scan`}
-          {scan.skipped > 0 && <span class="tag warn">{count(scan.skipped)} {backward ? "skipped: too many to show, or deleted" : "already deleted"}</span>}
+          {clauses(scan.trimmed ? t("The last loaded {records}", { records: pluralize(scan.records.length, "record") }) : pluralize(scan.records.length, "record"), !isTailing && scan.remaining > 0 && t("{count} more to scan", { count: count(scan.remaining) }))}
+          {scan.skipped > 0 && <span class="tag warn">{backward ? t("{count} skipped: too many to show, or deleted", { count: count(scan.skipped) }) : t("{count} already deleted", { count: count(scan.skipped) })}</span>}
         </p>
-        {isTailing && <span class={open + scan.problem === "" ? "status ok" : "status off"}>{open !== "" ? "paused while a record is open" : scan.problem === "" ? "live" : "retrying"}</span>}
+        {isTailing && <span class={open + scan.problem === "" ? "status ok" : "status off"}>{open !== "" ? t("paused while a record is open") : scan.problem === "" ? t("live") : t("retrying")}</span>}
         <div class="buttons">
-          <button type="button" onClick={toggleTail}>{isTailing ? "Stop tail" : "Live tail"}</button>
-          <button type="button" onClick={() => setDraft({ copyOf: null })}>Produce…</button>
+          <button type="button" onClick={toggleTail}>{isTailing ? t("Stop tail") : t("Live tail")}</button>
+          <button type="button" onClick={() => setDraft({ copyOf: null })}>{t("Produce…")}</button>
         </div>
       </div>
       {scan.problem !== "" && <p class="banner bad" role="alert">{scan.problem}</p>}
       {scan.records.length === 0 ? (
-        scan.problem === "" && <p class="panel notice">{isTailing ? "Waiting for records…" : scan.busy ? "Searching…" : scan.remaining > 0 ? "No matching records so far." : "No matching records."}</p>
+        scan.problem === "" && <p class="panel notice">{isTailing ? t("Waiting for records…") : scan.busy ? t("Searching…") : scan.remaining > 0 ? t("No matching records so far.") : t("No matching records.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks records" onKeyDown={onRowKeyDown}>
             <thead>
               <tr>
-                <th scope="col">Time</th>
-                <th scope="col" class="number">Partition</th>
-                <th scope="col" class="number">Offset</th>
-                <th scope="col">Key</th>
-                <th scope="col">Value</th>
-                <th scope="col" class="number">Size</th>
+                <th scope="col">{t("Time")}</th>
+                <th scope="col" class="number">{t("Partition")}</th>
+                <th scope="col" class="number">{t("Offset")}</th>
+                <th scope="col">{t("Key")}</th>
+                <th scope="col">{t("Value")}</th>
+                <th scope="col" class="number">{t("Size")}</th>
               </tr>
             </thead>
             <tbody>
@@ -119,7 +118,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
       )}
       {!isTailing && scan.remaining > 0 && (
         <p class="pager">
-          <button type="button" onClick={scan.busy ? scan.stop : scan.more}>{scan.busy ? "Stop searching" : "Load more"}</button>
+          <button type="button" onClick={scan.busy ? scan.stop : scan.more}>{scan.busy ? t("Stop searching") : t("Load more")}</button>
         </p>
       )}
       {draft !== null && (
@@ -137,7 +136,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
   );
 }
 
-function FieldText({ value, encoding, absent = "none", max }: { value: string | null; encoding: string; absent?: string; max: number }) {
+function FieldText({ value, encoding, absent = t("none"), max }: { value: string | null; encoding: string; absent?: string; max: number }) {
   return value === null ? <span class="faint">{absent}</span> : <>{encoding === "base64" && <span class="faint">base64 </span>}<Text value={value} max={max} /></>;
 }
 
@@ -147,10 +146,10 @@ function Row({ record, open, toggle }: { record: ScannedRecord; open: boolean; t
       <td class="time">
         <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>{dateTimeMs(record.timeMs)}</button>
       </td>
-      <td class="number" data-label="partition">{record.partition}</td>
-      <td class="number" data-label="offset">{record.offset}</td>
-      <td class="key" data-label="key"><FieldText value={record.key} encoding={record.keyEncoding} max={60} /></td>
-      <th scope="row" class="value"><FieldText value={record.payload} encoding={record.encoding} absent="tombstone" max={200} /></th>
+      <td class="number" data-label={t("partition")}>{record.partition}</td>
+      <td class="number" data-label={t("offset")}>{record.offset}</td>
+      <td class="key" data-label={t("key")}><FieldText value={record.key} encoding={record.keyEncoding} max={60} /></td>
+      <th scope="row" class="value"><FieldText value={record.payload} encoding={record.encoding} absent={t("tombstone")} max={200} /></th>
       <td class="number">{bytes(record.bytes)}</td>
     </tr>
   );
@@ -166,7 +165,7 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
       if (whole?.offset === offset) {
         setRecord(whole);
       }
-      setProblem(whole?.offset !== offset ? "The record has been deleted." : whole.truncated ? "The record is too large to load whole. Use a Kafka client." : "");
+      setProblem(whole?.offset !== offset ? t("The record has been deleted.") : whole.truncated ? t("The record is too large to load whole. Use a Kafka client.") : "");
     } catch (failure) {
       setProblem(errorMessage(failure));
     }
@@ -178,18 +177,18 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
     <tr class="more-of">
       <td colSpan={6}>
         <div class="whole">
-          {payload === null ? <p class="faint">A tombstone has no value.</p> : <PayloadViewer title={record.truncated ? "Value of the truncated record" : "Value"} value={payload} encoding={record.encoding} />}
+          {payload === null ? <p class="faint">{t("A tombstone has no value.")}</p> : <PayloadViewer title={record.truncated ? t("Value of the truncated record") : t("Value")} value={payload} encoding={record.encoding} />}
           <div>
             <div class="buttons">
-              {record.truncated && <button type="button" onClick={() => void loadWhole()}>Load whole record</button>}
-              <button type="button" disabled={record.truncated} onClick={() => copy(record)}>Produce a copy…</button>
-              <button type="button" disabled={record.truncated || payload === null} onClick={download}>Download value</button>
+              {record.truncated && <button type="button" onClick={() => void loadWhole()}>{t("Load whole record")}</button>}
+              <button type="button" disabled={record.truncated} onClick={() => copy(record)}>{t("Produce a copy…")}</button>
+              <button type="button" disabled={record.truncated || payload === null} onClick={download}>{t("Download value")}</button>
             </div>
             {problem !== "" && <p class="bad" role="alert">{problem}</p>}
-            <h3>Key</h3>
+            <h3>{t("Key")}</h3>
             <p><FieldText value={record.key} encoding={record.keyEncoding} max={2_000} /></p>
-            <h3>Headers</h3>
-            {record.headers.length === 0 && <p class="faint">none</p>}
+            <h3>{t("Headers")}</h3>
+            {record.headers.length === 0 && <p class="faint">{t("none")}</p>}
             <table class="fields">
               <tbody>
                 {record.headers.map((each, at) => (
@@ -200,7 +199,7 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
                 ))}
               </tbody>
             </table>
-            <a href={recordLink(topic, partition, offset)}>Browse its partition from here</a>
+            <a href={recordLink(topic, partition, offset)}>{t("Browse its partition from here")}</a>
           </div>
         </div>
       </td>

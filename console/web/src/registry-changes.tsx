@@ -1,12 +1,13 @@
 import { useServiceLink } from "./hash-router";
 import { timeOfDay } from "./format";
+import { t } from "./i18n";
 import { isFresh, useLive } from "./live";
 import { spellingOf } from "./service-name";
 import { Status } from "./status";
 import { Text } from "./text";
 
 const SHOWN = 50;
-const KINDS = { ADDED: "registered", MODIFIED: "changed", DELETED: "removed" };
+const KINDS = { ADDED: t("registered"), MODIFIED: t("changed"), DELETED: t("removed") };
 
 /**
  * Lists registry changes since the console was opened, newest first, optionally for one service.
@@ -18,23 +19,23 @@ export function Changes({ service, nacosNames }: { service: string | null; nacos
     .filter((change) => service === null || change.instance.service === service)
     .slice(0, SHOWN);
   return (
-    <section aria-label="Changes">
+    <section aria-label={t("Changes")}>
       <h2>
-        Changes
-        <small>{service === null ? "since this page was opened" : `to ${spellingOf(service, nacosNames)} since this page was opened`}</small>
+        {t("Changes")}
+        <small>{service === null ? t("since this page was opened") : t("to {service} since this page was opened", { service: spellingOf(service, nacosNames) })}</small>
       </h2>
       {shown.length === 0 ? (
-        <p class="panel notice">No changes yet. Registrations, status changes and removals appear here as they happen.</p>
+        <p class="panel notice">{t("No changes yet. Registrations, status changes and removals appear here as they happen.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks changes">
             <thead>
               <tr>
-                <th scope="col">Time</th>
-                <th scope="col">Change</th>
-                {service === null && <th scope="col">Service</th>}
-                <th scope="col">Instance</th>
-                <th scope="col">Status</th>
+                <th scope="col">{t("Time")}</th>
+                <th scope="col">{t("Change")}</th>
+                {service === null && <th scope="col">{t("Service")}</th>}
+                <th scope="col">{t("Instance")}</th>
+                <th scope="col">{t("Status")}</th>
               </tr>
             </thead>
             <tbody>

@@ -1,6 +1,7 @@
 import { useEffect } from "preact/hooks";
 import { useServiceLink } from "./hash-router";
 import { api, type Page, type Protection, type Service } from "./api";
+import { t } from "./i18n";
 import { Changes } from "./registry-changes";
 import { count, pluralize } from "./format";
 import { usePolled } from "./polling";
@@ -35,12 +36,11 @@ export function Registry({ selected }: { selected: string | null }) {
   return (
     <>
       <div class={selected === null ? "title" : "title chosen"}>
-        <h1>Registry</h1>
+        <h1>{t("Registry")}</h1>
         <p>
-          {pluralize(services.length, "service")}, {pluralize(sum(services, "instances"), "instance")},{" "}
-          {count(sum(services, "up"))} up
+          {t("{services}, {instances}, {count} up", { services: pluralize(services.length, "service"), instances: pluralize(sum(services, "instances"), "instance"), count: count(sum(services, "up")) })}
         </p>
-        <Search label="Find a service" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a service")} value={list.part.name} onInput={list.find} />
       </div>
       <ProtectionBanner protection={protection} />
       <div class={selected === null ? "split" : "split chosen"}>
@@ -48,7 +48,7 @@ export function Registry({ selected }: { selected: string | null }) {
           {services.length === 0 ? (
             <NoService overview={overview} namespace={namespace} />
           ) : page.found === 0 ? (
-            <p class="panel notice">No service has “{list.part.name}” in its name.</p>
+            <p class="panel notice">{t("No service has “{name}” in its name.", { name: list.part.name })}</p>
           ) : (
             <Services list={list} page={page} selected={selected} protection={protection} />
           )}
@@ -90,13 +90,13 @@ function Services({ list, page, selected, protection }: ServicesProps) {
           <thead>
             <tr>
               <SortableHeading list={list} by="name">
-                Service
+                {t("Service")}
               </SortableHeading>
               <SortableHeading list={list} by="up" number>
-                Up
+                {t("Up")}
               </SortableHeading>
               <SortableHeading list={list} by="all" number>
-                Total
+                {t("Total")}
               </SortableHeading>
             </tr>
           </thead>
@@ -108,7 +108,7 @@ function Services({ list, page, selected, protection }: ServicesProps) {
                   <a data-row class="row" href={to(each.service)} aria-current={each.service === selected ? "true" : undefined}>
                     <Text value={spellingOf(each.service, each.nacosNames)} />
                   </a>
-                  {held.has(each.service) && <span class="tag warn">protected</span>}
+                  {held.has(each.service) && <span class="tag warn">{t("protected")}</span>}
                   <NacosGroup nacosNames={each.nacosNames} />
                 </th>
                 <td class={each.up < each.instances ? "number warn" : "number"}>{count(each.up)}</td>

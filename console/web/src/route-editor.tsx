@@ -4,6 +4,7 @@ import type { Route, RouteDetails, RoutePreview } from "./api/schema";
 import { Dialog } from "./dialog";
 import { Field, textOf } from "./forms";
 import { link } from "./hash-router";
+import { t, verbatim } from "./i18n";
 import { LineDiff } from "./line-diff";
 import { formatClauses, formatPairs, parseClauses, parsePairs } from "./route-text";
 import { Text, plainText } from "./text";
@@ -36,26 +37,26 @@ export function RouteEditor({ route, close }: { route: RouteDetails | null; clos
     return true;
   };
   return (
-    <Dialog title={route === null ? "New route" : "Edit route " + plainText(route.id)} action={isValid ? "Save" : "Review"} wide close={close} run={submit}>
+    <Dialog title={route === null ? t("New route") : t("Edit route {id}", { id: plainText(route.id) })} action={isValid ? t("Save") : t("Review")} wide close={close} run={submit}>
       <div class="whole halves">
         <div class="stack" onInput={() => setReviewed(null)}>
           {route === null && <Field label="ID" name="routeId" required />}
           <div class="pairs">
-            <Field label="Target" name="uri" value={route?.uri} required placeholder="lb://orders" />
-            <Field label="Order (lowest matches first)" name="order" type="number" value={route?.order ?? 0} />
+            <Field label={t("Target")} name="uri" value={route?.uri} required placeholder={verbatim("lb://orders")} />
+            <Field label={t("Order (lowest matches first)")} name="order" type="number" value={route?.order ?? 0} />
           </div>
-          <Field label="Predicates" name="predicates" rows={3} value={formatClauses(route?.predicateClauses ?? [])} placeholder="Path=/orders/**" note="One per line. Without any, the route matches every request." />
-          <Field label="Filters" name="filters" rows={7} value={formatClauses(route?.filterClauses ?? [])} placeholder={"StripPrefix=1\nRetry\n  retries: 3"} note="Name=a,b, or a name followed by indented key: value lines" />
-          <Field label="Metadata" name="metadata" rows={2} value={formatPairs(route?.metadata ?? {})} placeholder="response-timeout: 5s" />
+          <Field label={t("Predicates")} name="predicates" rows={3} value={formatClauses(route?.predicateClauses ?? [])} placeholder={verbatim("Path=/orders/**")} note={t("One per line. Without any, the route matches every request.")} />
+          <Field label={t("Filters")} name="filters" rows={7} value={formatClauses(route?.filterClauses ?? [])} placeholder={verbatim("StripPrefix=1\nRetry\n  retries: 3")} note={t("Name=a,b, or a name followed by indented key: value lines")} />
+          <Field label={t("Metadata")} name="metadata" rows={2} value={formatPairs(route?.metadata ?? {})} placeholder={verbatim("response-timeout: 5s")} />
         </div>
         <div aria-live="polite">
           {reviewed === null ? (
-            <p class="panel notice">Review validates the route and shows what will change. Nothing takes effect until you save.</p>
+            <p class="panel notice">{t("Review validates the route and shows what will change. Nothing takes effect until you save.")}</p>
           ) : (
             <>
               {reviewed.problems.map((each) => <p key={each} class="banner bad"><Text value={each} /></p>)}
               <LineDiff {...reviewed.diff} />
-              {isValid && <p class="status ok">The route is valid.</p>}
+              {isValid && <p class="status ok">{t("The route is valid.")}</p>}
             </>
           )}
         </div>

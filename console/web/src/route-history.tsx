@@ -4,6 +4,7 @@ import type { RouteVersion } from "./api/schema";
 import { type Column, DataTable } from "./data-table";
 import { Dialog } from "./dialog";
 import { count, dateTime } from "./format";
+import { t, tx } from "./i18n";
 import { LineDiff } from "./line-diff";
 import { live } from "./live";
 import { PAGE_SIZE, Pager, pageOf, useListControls } from "./paging";
@@ -21,40 +22,40 @@ export function RouteHistory() {
   const [rollback, setRollback] = useState<{ from: number; to: number } | null>(null);
   const latest = versions?.[0]?.revision;
   if (versions === null || latest === undefined) {
-    return versions === null && problem === "" ? null : <p class="panel notice">{problem || "No changes yet."}</p>;
+    return versions === null && problem === "" ? null : <p class="panel notice">{problem || t("No changes yet.")}</p>;
   }
   const selected = chosen ?? latest;
   // A user who is bound to namespaces sees only their own versions.
   const seesAll = !live.session?.namespaces?.length;
   const columns: Column<RouteVersion>[] = [
     {
-      title: "Change",
+      title: t("Change"),
       kind: "name",
       cell: (each) => (
         <>
           <button data-row type="button" class="row" aria-current={each.revision === selected} onClick={() => setChosen(each.revision)}><Text value={each.what} /></button>
-          {seesAll && each.revision === latest && <span class="tag accent">current</span>}
-          <small class="below">{dateTime(each.atMs)} by <Text value={each.by || "anonymous"} /></small>
+          {seesAll && each.revision === latest && <span class="tag accent">{t("current")}</span>}
+          <small class="below">{tx("{time} by {by}", { time: dateTime(each.atMs), by: <Text value={each.by || t("anonymous")} /> })}</small>
         </>
       ),
     },
-    { title: "Revision", kind: "number", cell: (each) => each.revision },
-    { title: "Routes", kind: "number", cell: (each) => count(each.routes) },
+    { title: t("Revision"), kind: "number", cell: (each) => each.revision },
+    { title: t("Routes"), kind: "number", cell: (each) => count(each.routes) },
   ];
   return (
     <div class="whole halves versions">
       <DataTable page={pageOf(versions, list.part, () => [], {})} list={list} columns={columns} keyOf={(each) => each.revision} />
       <div>
         <div class="title">
-          <p>Changes of revision {selected}</p>
-          {live.canWrite && seesAll && selected !== latest && <button type="button" onClick={() => setRollback({ from: latest, to: selected })}>Roll back to this…</button>}
+          <p>{t("Changes of revision {selected}", { selected })}</p>
+          {live.canWrite && seesAll && selected !== latest && <button type="button" onClick={() => setRollback({ from: latest, to: selected })}>{t("Roll back to this…")}</button>}
         </div>
         <Changes key={selected} to={selected} />
       </div>
       {rollback !== null && (
         <Dialog
-          title={`Roll back to revision ${rollback.to}`}
-          action="Roll back"
+          title={t("Roll back to revision {to}", { to: rollback.to })}
+          action={t("Roll back")}
           danger
           wide
           close={() => setRollback(null)}
@@ -64,7 +65,7 @@ export function RouteHistory() {
             setEpoch(epoch + 1);
           }}
         >
-          <p>This makes the following changes, in all namespaces. It creates a new revision, so it can be undone.</p>
+          <p>{t("This makes the following changes, in all namespaces. It creates a new revision, so it can be undone.")}</p>
           <Changes {...rollback} />
         </Dialog>
       )}
@@ -76,11 +77,11 @@ function Changes({ from, to }: { from?: number; to: number }) {
   const [page, setPage] = useState(1);
   const { value, notFound, problem } = usePolled(`diff ${from} ${to} ${page}`, () => api.routeDiff(to, from, page, PAGE_SIZE), 0);
   if (value === null) {
-    return <p class="panel notice">{notFound ? "The revision to compare with is no longer retained." : problem || "Loading…"}</p>;
+    return <p class="panel notice">{notFound ? t("The revision to compare with is no longer retained.") : problem || t("Loading…")}</p>;
   }
   return (
     <div>
-      {value.total === 0 && <p class="panel notice">No differences.</p>}
+      {value.total === 0 && <p class="panel notice">{t("No differences.")}</p>}
       {value.items.map((each) => <LineDiff key={each.name} {...each} />)}
       <Pager page={value} goToPage={setPage} />
     </div>

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Route, RoutePage, RouteTotals } from "./api";
-import { figure, pluralize } from "./format";
+import { figure, inSeconds, pluralize, rateOf } from "./format";
+import { t } from "./i18n";
 import { Plot } from "./plot";
 
 export const POLL_INTERVAL_MS = 1_000;
@@ -38,9 +39,9 @@ function ratesBetween(before: RouteTotals, after: RouteTotals, seconds: number):
   const rate = (of: (totals: RouteTotals) => number) => Math.max(0, of(after) - of(before)) / seconds;
   const times = after.times.map((each, step) => Math.max(0, each - before.times[step]!));
   return {
-    requestsPerS: rate((t) => t.requests),
-    clientErrorsPerS: rate((t) => t.clientErrors),
-    serverErrorsPerS: rate((t) => t.serverErrors),
+    requestsPerS: rate((totals) => totals.requests),
+    clientErrorsPerS: rate((totals) => totals.clientErrors),
+    serverErrorsPerS: rate((totals) => totals.serverErrors),
     medianMs: quantileMs(times, 0.5),
     p99Ms: quantileMs(times, 0.99),
   };
@@ -90,28 +91,28 @@ export function useRates(page: Counters | null): Rates {
   return rates;
 }
 
-export const perSecond = (n: number) => figure(n) + "/s";
-export const ms = (n: number) => (n >= 1_000 ? figure(n / 1_000) + " s" : figure(n) + " ms");
+export const perSecond = (n: number) => rateOf(figure(n));
+export const ms = (n: number) => (n >= 1_000 ? inSeconds(figure(n / 1_000)) : t("{count} ms", { count: figure(n) }));
 
 export function Plots({ history, missingNodes }: { history: Sample[]; missingNodes: number }) {
   return (
     <>
       <h2 class="span">
-        Last five minutes
-        {history.length < HISTORY && <small>recorded while this page is open</small>}
-        {missingNodes > 0 && <span class="tag warn">without {pluralize(missingNodes, "unreachable node")}</span>}
+        {t("Last five minutes")}
+        {history.length < HISTORY && <small>{t("recorded while this page is open")}</small>}
+        {missingNodes > 0 && <span class="tag warn">{t("without {unreachableNodes}", { unreachableNodes: pluralize(missingNodes, "unreachable node") })}</span>}
       </h2>
       <div class="plots four">
-        <Plot title="Requests" hint="Requests completed on all nodes" history={history} value={(s) => s.requestsPerS} format={perSecond} minScale={1} />
-        <Plot title="Errors" hint="Responses with status 500 or higher" history={history} value={(s) => s.serverErrorsPerS} format={perSecond} minScale={1} />
-        <Plot title="Median" hint="Median request latency" history={history} value={(s) => s.medianMs} format={ms} minScale={1} />
-        <Plot title="p99" hint="99th percentile of request latency" history={history} value={(s) => s.p99Ms} format={ms} minScale={1} />
+        <Plot title={t("Requests")} hint={t("Requests completed on all nodes")} history={history} value={(s) => s.requestsPerS} format={perSecond} minScale={1} />
+        <Plot title={t("Errors")} hint={t("Responses with status 500 or higher")} history={history} value={(s) => s.serverErrorsPerS} format={perSecond} minScale={1} />
+        <Plot title={t("Median")} hint={t("Median request latency")} history={history} value={(s) => s.medianMs} format={ms} minScale={1} />
+        <Plot title="p99" hint={t("99th percentile of request latency")} history={history} value={(s) => s.p99Ms} format={ms} minScale={1} />
       </div>
     </>
   );
 }
 
-const BREAKER_STATES = { NONE: ["none", "faint"], CLOSED: ["closed", "status ok"], HALF_OPEN: ["half-open", "status warn"], OPEN: ["open", "status bad"] } as const;
+const BREAKER_STATES = { NONE: [t("none"), "faint"], CLOSED: [t("breaker|closed"), "status ok"], HALF_OPEN: [t("half-open"), "status warn"], OPEN: [t("breaker|open"), "status bad"] } as const;
 
 /** Shows the worst state of a route's circuit breaker on any node. */
 export function Breaker({ state }: { state: Route["breaker"] }) {

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api, ApiError, type RouteExplanation } from "./api";
 import { textOf } from "./forms";
 import { count } from "./format";
+import { t, tx, verbatim } from "./i18n";
 import { Text } from "./text";
 
 const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
@@ -12,7 +13,7 @@ function headersOf(text: string): Record<string, string> {
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
     const colon = line.indexOf(":");
     if (colon <= 0) {
-      throw new ApiError(400, `Invalid header '${line}': expected Name: value, one per line.`);
+      throw new ApiError(400, t("Invalid header '{line}': expected Name: value, one per line.", { line }));
     }
     headers[line.slice(0, colon).trim()] = line.slice(colon + 1).trim();
   }
@@ -42,17 +43,17 @@ export function RouteTester() {
       setProblem("");
     } catch (failure) {
       setExplanation(null);
-      setProblem(failure instanceof ApiError ? failure.message : "The node is not responding.");
+      setProblem(failure instanceof ApiError ? failure.message : t("The node is not responding."));
     }
   };
   return (
     <section class="trial">
       <h2>
-        Test a request <small>no request is sent</small>
+        {t("Test a request")} <small>{t("no request is sent")}</small>
       </h2>
       <form class="panel plain-form" onSubmit={submit}>
         <label>
-          <span>Method</span>
+          <span>{t("Method")}</span>
           <select name="method">
             {METHODS.map((each) => (
               <option key={each}>{each}</option>
@@ -61,17 +62,17 @@ export function RouteTester() {
         </label>
         <label class="wide-field">
           <span>URL</span>
-          <input name="url" required placeholder="http://shop.example/orders/42" autocomplete="off" spellcheck={false} />
+          <input name="url" required placeholder={verbatim("http://shop.example/orders/42")} autocomplete="off" spellcheck={false} />
         </label>
         <label>
-          <span>Client address</span>
+          <span>{t("Client address")}</span>
           <input name="client" placeholder="127.0.0.1" autocomplete="off" spellcheck={false} />
         </label>
         <label class="wide-field">
-          <span>Headers</span>
-          <textarea name="headers" rows={2} placeholder="X-User: ann" spellcheck={false} />
+          <span>{t("http|Headers")}</span>
+          <textarea name="headers" rows={2} placeholder={verbatim("X-User: ann")} spellcheck={false} />
         </label>
-        <button type="submit">Test</button>
+        <button type="submit">{t("Test")}</button>
       </form>
       <div aria-live="polite">
         {problem !== "" && <p class="panel notice">{problem}</p>}
@@ -83,26 +84,24 @@ export function RouteTester() {
 
 function Outcome({ explanation }: { explanation: RouteExplanation }) {
   const { route, answer, target, predicates, variables, filters, passedOver, longestMs, longest } = explanation;
+  const values = { route: <strong><Text value={route} /></strong>, target: <Text value={target} />, limits: longest.join(", ") };
   return (
     <div class="panel outcome">
       <p>
         {route === "" ? (
-          <strong>No route matches: the client receives 404.</strong>
+          <strong>{t("No route matches: the client receives 404.")}</strong>
+        ) : answer > 0 ? (
+          tx("{route} responds directly with {status}", { route: values.route, status: answer })
+        ) : longestMs > 0 ? (
+          tx("{route} forwards the request to {target} and waits at most {ms} ms: {limits}", { ...values, ms: count(longestMs) })
         ) : (
-          <>
-            <strong>
-              <Text value={route} />
-            </strong>{" "}
-            {answer > 0 ? `responds directly with ${answer}` : "forwards the request to "}
-            {answer === 0 && <Text value={target} />}
-            {answer === 0 && (longestMs > 0 ? ` and waits at most ${count(longestMs)} ms: ` : " and may wait indefinitely: ") + longest.join(", ")}
-          </>
+          tx("{route} forwards the request to {target} and may wait indefinitely: {limits}", values)
         )}
       </p>
-      {predicates.length > 0 && <Checks title="Predicates" checks={predicates.map((predicate) => ({ predicate, holds: true }))} />}
+      {predicates.length > 0 && <Checks title={t("Predicates")} checks={predicates.map((predicate) => ({ predicate, holds: true }))} />}
       {Object.keys(variables).length > 0 && (
         <>
-          <h3>Captured variables</h3>
+          <h3>{t("Captured variables")}</h3>
           <ul class="checks">
             {Object.entries(variables).map(([name, value]) => (
               <li key={name}>
@@ -112,17 +111,17 @@ function Outcome({ explanation }: { explanation: RouteExplanation }) {
           </ul>
         </>
       )}
-      {filters.length > 0 && <h3>Filters</h3>}
+      {filters.length > 0 && <h3>{t("Filters")}</h3>}
       {filters.map((step, index) => (
         <div key={index} class="step">
           <Text value={step.filter} />
           <Changes lines={step.changes} of="request" />
           <Changes lines={step.onAnswer} of="response" />
-          {step.changes.length + step.onAnswer.length === 0 && <small> no changes for this request</small>}
+          {step.changes.length + step.onAnswer.length === 0 && <small> {t("no changes for this request")}</small>}
         </div>
       ))}
       {passedOver.map((each) => (
-        <Checks key={each.route} title={`Skipped route: ${each.route}`} checks={each.predicates} />
+        <Checks key={each.route} title={t("Skipped route: {route}", { route: each.route })} checks={each.predicates} />
       ))}
     </div>
   );
@@ -137,7 +136,7 @@ function Checks({ title, checks }: { title: string; checks: { predicate: string;
       <ul class="checks">
         {checks.map(({ predicate, holds }) => (
           <li key={predicate}>
-            <span class={holds ? "status ok" : "status bad"}>{holds ? "matches" : "does not match"}</span> <Text value={predicate} />
+            <span class={holds ? "status ok" : "status bad"}>{holds ? t("matches") : t("does not match")}</span> <Text value={predicate} />
           </li>
         ))}
       </ul>
@@ -147,10 +146,10 @@ function Checks({ title, checks }: { title: string; checks: { predicate: string;
 
 function Changes({ lines, of }: { lines: string[]; of: string }) {
   return lines.length === 0 ? null : (
-    <ul class="checks" aria-label={"Changes to the " + of}>
+    <ul class="checks" aria-label={of === "request" ? t("Changes to the request") : t("Changes to the response")}>
       {lines.map((line) => (
         <li key={line}>
-          <small>{of}</small> <Text value={line} max={400} />
+          <small>{of === "request" ? t("request") : t("response")}</small> <Text value={line} max={400} />
         </li>
       ))}
     </ul>

@@ -4,6 +4,7 @@
  */
 import type { RouteClause } from "./api/schema";
 import { InputError } from "./dialog";
+import { t } from "./i18n";
 
 const isPlain = (text: string) => text !== "" && text === text.trim() && !/^"|\p{Cc}/u.test(text);
 
@@ -29,18 +30,18 @@ function unquoted(text: string): string {
   try {
     return text.startsWith('"') ? JSON.parse(text) : text;
   } catch {
-    throw new InputError(`Not a valid quoted string: ${text}`);
+    throw new InputError(t("Not a valid quoted string: {text}", { text }));
   }
 }
 
 function addPair(pairs: Record<string, string>, line: string) {
   const [, key, value] = /^("(?:[^"\\]|\\.)*"|[^:]+):(.*)$/s.exec(line.trim()) ?? [];
   if (key === undefined || value === undefined) {
-    throw new InputError(`Expected "key: value", but found: ${line.trim()}`);
+    throw new InputError(t("Expected \"key: value\", but found: {line}", { line: line.trim() }));
   }
   const name = unquoted(key.trim());
   if (name in pairs) {
-    throw new InputError(`The key ${name} appears twice.`);
+    throw new InputError(t("The key {name} appears twice.", { name }));
   }
   pairs[name] = unquoted(value.trim());
 }

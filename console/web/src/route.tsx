@@ -4,6 +4,7 @@ import type { RouteDetails } from "./api/schema";
 import { Dialog } from "./dialog";
 import { count, elapsed } from "./format";
 import { link, linkBack } from "./hash-router";
+import { t } from "./i18n";
 import { live } from "./live";
 import { Facts, ResourceHeading } from "./page-parts";
 import { useScrollToTop } from "./paging";
@@ -25,27 +26,27 @@ export function RoutePage({ id }: { id: string }) {
   const [deleted, setDeleted] = useState<RouteDetails | null>(null);
   return (
     <>
-      <ResourceHeading name={id} up={linkBack("routes")} upLabel="All routes">
+      <ResourceHeading name={id} up={linkBack("routes")} upLabel={t("All routes")}>
         {route !== null && !notFound && !route.discovered && live.canWrite && (
           <>
-            <button type="button" onClick={() => setEdited(route)}>Edit…</button>
-            <button type="button" class="danger" onClick={() => setDeleted(route)}>Delete…</button>
+            <button type="button" onClick={() => setEdited(route)}>{t("Edit…")}</button>
+            <button type="button" class="danger" onClick={() => setDeleted(route)}>{t("Delete…")}</button>
           </>
         )}
       </ResourceHeading>
-      {(notFound || problem !== "") && <p class="panel notice">{problem || "This route does not exist."}</p>}
+      {(notFound || problem !== "") && <p class="panel notice">{problem || t("This route does not exist.")}</p>}
       {route !== null && !notFound && (
         <>
           <Facts
             tiles
             values={{
-              Requests: count(route.requests),
-              "In flight": count(route.running),
+              [t("Requests")]: count(route.requests),
+              [t("In flight")]: count(route.running),
               "4xx": count(route.clientErrors),
               "5xx": count(route.serverErrors),
-              Retries: count(route.retries),
-              "p99 since start": route.requests === 0 ? "–" : ms(route.p99Ms),
-              "Circuit breaker": <Breaker state={route.breaker} />,
+              [t("Retries")]: count(route.retries),
+              [t("p99 since start")]: route.requests === 0 ? "–" : ms(route.p99Ms),
+              [t("Circuit breaker")]: <Breaker state={route.breaker} />,
             }}
           />
           <Plots history={history} missingNodes={route.missingNodes} />
@@ -55,8 +56,8 @@ export function RoutePage({ id }: { id: string }) {
       {edited !== null && <RouteEditor route={edited} close={() => setEdited(null)} />}
       {deleted !== null && (
         <Dialog
-          title={"Delete route " + plainText(id)}
-          action="Delete"
+          title={t("Delete route {id}", { id: plainText(id) })}
+          action={t("Delete")}
           danger
           close={() => setDeleted(null)}
           run={async () => {
@@ -64,7 +65,7 @@ export function RoutePage({ id }: { id: string }) {
             location.hash = link("routes");
           }}
         >
-          <p>Its requests will go to the next matching route, or get 404. Requests in flight complete.</p>
+          <p>{t("Its requests will go to the next matching route, or get 404. Requests in flight complete.")}</p>
         </Dialog>
       )}
     </>
@@ -72,25 +73,25 @@ export function RoutePage({ id }: { id: string }) {
 }
 
 function Definition({ route }: { route: RouteDetails }) {
-  const limit = (limitMs: number) => (limitMs > 0 && Number.isSafeInteger(limitMs) ? elapsed(limitMs) : "unlimited");
-  const parts = { Predicates: formatClauses(route.predicateClauses), Filters: formatClauses(route.filterClauses), Metadata: formatPairs(route.metadata) };
+  const limit = (limitMs: number) => (limitMs > 0 && Number.isSafeInteger(limitMs) ? elapsed(limitMs) : t("unlimited"));
+  const parts = { [t("Predicates")]: formatClauses(route.predicateClauses), [t("Filters")]: formatClauses(route.filterClauses), [t("Metadata")]: formatPairs(route.metadata) };
   return (
-    <section aria-label="Definition">
-      <h2>Definition{route.discovered && <small>created by the discovery locator</small>}</h2>
+    <section aria-label={t("Definition")}>
+      <h2>{t("Definition")}{route.discovered && <small>{t("created by the discovery locator")}</small>}</h2>
       <Facts
         values={{
-          Target: <Text value={route.uri} />,
-          Order: route.order,
-          "Connect timeout": limit(route.connectTimeoutMs),
-          "Response timeout": limit(route.responseTimeoutMs),
-          "Worst-case duration": <span title={route.longest.join("\n")}>{limit(route.longestMs)}</span>,
+          [t("Target")]: <Text value={route.uri} />,
+          [t("Order")]: route.order,
+          [t("Connect timeout")]: limit(route.connectTimeoutMs),
+          [t("Response timeout")]: limit(route.responseTimeoutMs),
+          [t("Worst-case duration")]: <span title={route.longest.join("\n")}>{limit(route.longestMs)}</span>,
         }}
       />
       <div class="pairs clauses">
         {Object.entries(parts).map(([title, text]) => (
           <div key={title}>
             <h3>{title}</h3>
-            {text === "" ? <p class="faint">none</p> : <Payload value={text} max={MAX_SHOWN_CHARACTERS} />}
+            {text === "" ? <p class="faint">{t("none")}</p> : <Payload value={text} max={MAX_SHOWN_CHARACTERS} />}
           </div>
         ))}
       </div>

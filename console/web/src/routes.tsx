@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { link, linkBack } from "./hash-router";
 import { api, type Route } from "./api";
 import { count, pluralize } from "./format";
+import { t, tx } from "./i18n";
 import { live, useLive } from "./live";
 import { Tabs } from "./page-parts";
 import { usePolled } from "./polling";
@@ -23,9 +24,9 @@ export function Routes({ names: [tab = "", id = ""] }: { names: string[] }) {
   return (
     <>
       <div class="title">
-        <h1>Routes</h1>
+        <h1>{t("Routes")}</h1>
       </div>
-      <Tabs titles={{ "": "Routes", history: "History" }} current={tab} href={(each) => (each === "" ? linkBack("routes") : link("routes", each))} />
+      <Tabs titles={{ "": t("Routes"), history: t("History") }} current={tab} href={(each) => (each === "" ? linkBack("routes") : link("routes", each))} />
       {tab === "history" ? <RouteHistory /> : <List />}
     </>
   );
@@ -45,9 +46,9 @@ function List() {
   return (
     <div class="listing">
       <div class="title toolbar">
-        {page !== null && <p>{pluralize(page.total, "route")}, in match order</p>}
-        <Search label="Find a route" value={list.part.name} onInput={list.find} />
-        {live.canWrite && <button type="button" onClick={() => setCreating(true)}>New route…</button>}
+        {page !== null && <p>{t("{routes}, in match order", { routes: pluralize(page.total, "route") })}</p>}
+        <Search label={t("Find a route")} value={list.part.name} onInput={list.find} />
+        {live.canWrite && <button type="button" onClick={() => setCreating(true)}>{t("New route…")}</button>}
       </div>
       {isCreating && <RouteEditor route={null} close={() => setCreating(false)} />}
       {problem !== "" ? (
@@ -58,24 +59,24 @@ function List() {
         <>
           <Plots history={history} missingNodes={page.missingNodes} />
           {page.found === 0 ? (
-            <p class="panel notice list">No route ID, target or predicate matches the search.</p>
+            <p class="panel notice list">{t("No route ID, target or predicate matches the search.")}</p>
           ) : (
             <div class="list">
               <div class="panel scroll">
                 <table class="stacks" onKeyDown={onRowKeyDown}>
                   <thead>
                     <tr>
-                      <SortableHeading list={list} by="id">Route</SortableHeading>
-                      <th scope="col">Target</th>
-                      <th scope="col">Breaker</th>
-                      <th scope="col" class="number">Requests</th>
+                      <SortableHeading list={list} by="id">{t("Route")}</SortableHeading>
+                      <th scope="col">{t("Target")}</th>
+                      <th scope="col">{t("Breaker")}</th>
+                      <th scope="col" class="number">{t("Requests")}</th>
                       <th scope="col" class="number">4xx</th>
                       <th scope="col" class="number">5xx</th>
-                      <SortableHeading list={list} by="running" number>In flight</SortableHeading>
-                      <th scope="col" class="number">Median</th>
+                      <SortableHeading list={list} by="running" number>{t("In flight")}</SortableHeading>
+                      <th scope="col" class="number">{t("Median")}</th>
                       <th scope="col" class="number">p99</th>
-                      <SortableHeading list={list} by="requests" number>Total</SortableHeading>
-                      <SortableHeading list={list} by="serverErrors" number>Failed</SortableHeading>
+                      <SortableHeading list={list} by="requests" number>{t("Total")}</SortableHeading>
+                      <SortableHeading list={list} by="serverErrors" number>{t("Failed")}</SortableHeading>
                     </tr>
                   </thead>
                   <tbody>
@@ -107,10 +108,10 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
         </a>
         {route.namespace !== "default" && (
           <span class="tag">
-            in <Text value={route.namespace} />
+            {tx("in {namespace}", { namespace: <Text value={route.namespace} /> })}
           </span>
         )}
-        {route.discovered && <span class="tag">discovered</span>}
+        {route.discovered && <span class="tag">{t("discovered")}</span>}
         {route.predicates.map((each) => (
           <small key={each} class="below">
             <Text value={each} />
@@ -120,15 +121,15 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
       <td class="name">
         <Text value={route.uri} />
       </td>
-      <td data-label="breaker"><Breaker state={route.breaker} /></td>
-      <td class="number" data-label="requests">{rate(recent?.requestsPerS)}</td>
+      <td data-label={t("breaker")}><Breaker state={route.breaker} /></td>
+      <td class="number" data-label={t("requests")}>{rate(recent?.requestsPerS)}</td>
       <td class={cellClass(recent?.clientErrorsPerS)} data-label="4xx">{rate(recent?.clientErrorsPerS)}</td>
       <td class={cellClass(recent?.serverErrorsPerS) + (recent?.serverErrorsPerS ? " warn" : "")} data-label="5xx">{rate(recent?.serverErrorsPerS)}</td>
-      <td class={cellClass(route.running)} data-label="in flight">{count(route.running)}</td>
-      <td class={cellClass(recent?.medianMs)} data-label="median">{time(recent?.medianMs)}</td>
+      <td class={cellClass(route.running)} data-label={t("in flight")}>{count(route.running)}</td>
+      <td class={cellClass(recent?.medianMs)} data-label={t("median")}>{time(recent?.medianMs)}</td>
       <td class={cellClass(recent?.p99Ms)} data-label="p99">{time(recent?.p99Ms)}</td>
-      <td class="number" data-label="total">{count(route.requests)}</td>
-      <td class={cellClass(route.serverErrors)} data-label="failed">{count(route.serverErrors)}</td>
+      <td class="number" data-label={t("total")}>{count(route.requests)}</td>
+      <td class={cellClass(route.serverErrors)} data-label={t("failed")}>{count(route.serverErrors)}</td>
     </tr>
   );
 }
@@ -136,7 +137,7 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
 function FirstRoute() {
   return (
     <div class="panel notice list">
-      <p>No routes yet. Import a Spring Cloud Gateway configuration file unchanged, or create a route:</p>
+      <p>{t("No routes yet. Import a Spring Cloud Gateway configuration file unchanged, or create a route:")}</p>
       <pre tabIndex={0}>{"mainstay route import application.yml\nmainstay route create orders lb://orders --when 'Path=/orders/**'"}</pre>
     </div>
   );

@@ -1,3 +1,4 @@
+import { t } from "./i18n";
 import { Text } from "./text";
 
 function split(nacosName: string): { group: string; name: string } {
@@ -15,5 +16,5 @@ export function spellingOf(service: string, nacosNames: string[]): string {
 }
 
 export function NacosGroup({ nacosNames }: { nacosNames: string[] }) {
-  return nacosNames.length === 0 ? null : <small class="nacos-group" title="Nacos group"><Text value={distinct(nacosNames, "group")} /></small>;
+  return nacosNames.length === 0 ? null : <small class="nacos-group" title={t("Nacos group")}><Text value={distinct(nacosNames, "group")} /></small>;
 }

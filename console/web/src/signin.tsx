@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { ApiError } from "./api";
+import { t, tx } from "./i18n";
 import { live } from "./live";
 
 /** The sign-in form, shown when the node requires authentication. */
@@ -15,9 +16,9 @@ export function SignIn() {
     } catch (failure) {
       setProblem(
         !(failure instanceof ApiError)
-          ? "The node is not responding."
+          ? t("The node is not responding.")
           : failure.status === 401
-            ? "Incorrect user name or password."
+            ? t("Incorrect user name or password.")
             : failure.message,
       );
       setBusy(false);
@@ -25,13 +26,13 @@ export function SignIn() {
   };
   return (
     <form class="panel signin" onSubmit={submit}>
-      <h1>Sign in</h1>
+      <h1>{t("Sign in")}</h1>
       <label>
-        User
+        {t("User")}
         <input name="user" autocomplete="username" required autofocus />
       </label>
       <label>
-        Password
+        {t("Password")}
         <input name="password" type="password" autocomplete="current-password" required />
       </label>
       {problem && (
@@ -40,10 +41,10 @@ export function SignIn() {
         </p>
       )}
       <button type="submit" disabled={busy}>
-        Sign in
+        {t("Sign in")}
       </button>
       <p class="faint">
-        An admin creates users with <code>mainstay user create NAME</code>
+        {tx("An admin creates users with {code}", { code: <code>mainstay user create NAME</code> })}
       </p>
     </form>
   );

@@ -1,6 +1,7 @@
 import { useServiceLink } from "./hash-router";
 import { api, type Subscriber } from "./api";
-import { count, pluralize, duration } from "./format";
+import { count, duration, pluralize } from "./format";
+import { clauses, language, t } from "./i18n";
 import { usePolled } from "./polling";
 import { useLive } from "./live";
 import { Text } from "./text";
@@ -23,27 +24,24 @@ export function Subscribers({ namespace, service }: { namespace: string; service
     return null;
   }
   return (
-    <section aria-label="Subscribers">
+    <section aria-label={t("Subscribers")}>
       <h2>
-        Subscribers
+        {t("Subscribers")}
         <small>
-          {pluralize(value.subscriptions, "subscription")}
-          {value.behind > 0 && `, ${count(value.behind)} lagging`}
+          {clauses(pluralize(value.subscriptions, "subscription"), value.behind > 0 && t("{count} lagging", { count: count(value.behind) }))}
         </small>
       </h2>
       <div class="panel scroll">
         <table class="stacks subscribers">
           <thead>
             <tr>
-              <th scope="col">Client</th>
-              {service === null && <th scope="col">Service</th>}
-              <th scope="col">Selector</th>
+              <th scope="col">{t("Client")}</th>
+              {service === null && <th scope="col">{t("Service")}</th>}
+              <th scope="col">{t("Selector")}</th>
               <th scope="col" class="number">
-                Revision
+                {t("Revision")}
               </th>
-              <th scope="col" class="number">
-                Lag
-              </th>
+              <th scope="col" class="number">{t("replication|Lag")}</th>
             </tr>
           </thead>
           <tbody>
@@ -59,11 +57,11 @@ export function Subscribers({ namespace, service }: { namespace: string; service
                     </a>
                   </td>
                 )}
-                <td>{selector(each) === "" ? <span class="faint">all</span> : <Text value={selector(each)} />}</td>
-                <td class="number" data-label="revision">
+                <td>{selector(each) === "" ? <span class="faint">{t("all")}</span> : <Text value={selector(each)} />}</td>
+                <td class="number" data-label={t("revision")}>
                   {count(each.revision)}
                 </td>
-                <td class={each.behindMs > 0 ? "number warn" : "number"} data-label="lag">
+                <td class={each.behindMs > 0 ? "number warn" : "number"} data-label={t("replication|lag")}>
                   {each.behindMs > 0 ? duration(each.behindMs) : "–"}
                 </td>
               </tr>
@@ -72,7 +70,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
         </table>
         {value.subscriptions > value.items.length && (
           <p class="more">
-            Showing the {count(value.items.length)} of {count(value.subscriptions)} with the largest lag.
+            {t("Showing the {count} of {total} with the largest lag.", { count: count(value.items.length), total: count(value.subscriptions) })}
           </p>
         )}
       </div>
@@ -81,6 +79,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
 }
 
 function selector({ zones, labels }: Subscriber): string {
+  const anyZone = new Intl.ListFormat(language, { type: "disjunction" }).format(zones);
   const parts = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
-  return (zones.length === 0 ? parts : [`zone ${zones.join(" or ")}`, ...parts]).join(", ");
+  return (zones.length === 0 ? parts : [t("zone {anyZone}", { anyZone }), ...parts]).join(", ");
 }

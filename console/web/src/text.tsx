@@ -1,4 +1,5 @@
 import type { ComponentChildren } from "preact";
+import { t } from "./i18n";
 
 /** Matches characters that are invisible, change the text direction, or only look like a space. */
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}\u2800]|(?! )\p{Zs}/u;
@@ -100,13 +101,13 @@ interface Props {
  */
 export function Text({ value, max = MAX_NAME_LENGTH }: Props) {
   if (value === "") {
-    return <span class="faint">empty</span>;
+    return <span class="faint">{t("empty")}</span>;
   }
   const { pieces, truncated } = piecesOf(value, max, "");
   return (
     <bdi title={truncated ? plainText(value, 1_000) : undefined}>
       {drawn(pieces)}
-      {truncated && <span class="faint">… ({lengthOf(value)} characters)</span>}
+      {truncated && <span class="faint">{t("… ({value} characters)", { value: lengthOf(value) })}</span>}
     </bdi>
   );
 }
@@ -125,7 +126,7 @@ export function Payload({ value, max }: Props & { max: number }) {
 /** Renders the value of an argument, header or property. */
 export function Value({ value }: { value: unknown }) {
   if (value === null) {
-    return <span class="faint">void</span>;
+    return <span class="faint">{t("void")}</span>;
   }
   return typeof value === "string" ? <Text value={value} max={400} /> : <Text value={JSON.stringify(value)} max={1_000} />;
 }

@@ -1,5 +1,6 @@
 import { setViewParams, useHashLocation } from "./hash-router";
 import { api } from "./api";
+import { t } from "./i18n";
 import { usePolled } from "./polling";
 import { samples, useLive, type Sample } from "./live";
 
@@ -12,9 +13,9 @@ interface TimeRange {
 
 const NOW = "5min";
 const TIME_RANGES: Record<string, TimeRange> = {
-  [NOW]: { title: "Last five minutes", spanS: 300, stepMs: 5_000 },
-  hour: { title: "Last hour", spanS: 3_600, stepMs: 5_000 },
-  day: { title: "Last day", spanS: 86_400, stepMs: 60_000 },
+  [NOW]: { title: t("Last five minutes"), spanS: 300, stepMs: 5_000 },
+  hour: { title: t("Last hour"), spanS: 3_600, stepMs: 5_000 },
+  day: { title: t("Last day"), spanS: 86_400, stepMs: 60_000 },
 };
 
 export interface MetricHistory {
@@ -50,8 +51,8 @@ export function TimeRangeTitle() {
   return (
     <div class="title span">
       <h2>{TIME_RANGES[span]!.title}</h2>
-      <div class="choices" role="group" aria-label="Time range">
-        {Object.entries({ [NOW]: "5 min", hour: "Hour", day: "Day" }).map(([name, label]) => (
+      <div class="choices" role="group" aria-label={t("Time range")}>
+        {Object.entries({ [NOW]: t("5 min"), hour: t("Hour"), day: t("Day") }).map(([name, label]) => (
           <button key={name} type="button" aria-pressed={span === name} onClick={() => setViewParams({ last: name === NOW ? "" : name }, true)}>
             {label}
           </button>

@@ -7,6 +7,7 @@ import { Dialog } from "./dialog";
 import { bytes, count, pluralize, span } from "./format";
 import { Field, textOf } from "./forms";
 import { link, linkBack } from "./hash-router";
+import { fromNode, t, tx } from "./i18n";
 import { Acls } from "./kafka-access";
 import { live, useLive } from "./live";
 import { Facts, ResourceHeading, Tabs } from "./page-parts";
@@ -41,19 +42,19 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
   const written = useRateSamples(total(topic, (each) => each.end), topic);
   const stored = useRateSamples(total(topic, (each) => each.bytes), topic);
   const close = () => setOpenDialog("");
-  const tabs = { ...(live.canWrite && { records: "Records" }), partitions: "Partitions", consumers: "Consumers", settings: "Settings", ...(live.isAdmin && { acls: "ACLs" }) };
+  const tabs = { ...(live.canWrite && { records: t("Records") }), partitions: t("Partitions"), consumers: t("Consumers"), settings: t("Settings"), ...(live.isAdmin && { acls: t("ACLs") }) };
   const current = Object.hasOwn(tabs, tab) ? tab : Object.keys(tabs)[0]!;
   return (
     <>
-      <ResourceHeading name={name} up={linkBack("topics", "topics")} upLabel="All topics">
+      <ResourceHeading name={name} up={linkBack("topics", "topics")} upLabel={t("All topics")}>
         {topic !== null && !notFound && live.canWrite && (
           <>
-            <button type="button" onClick={() => setOpenDialog("grow")}>Add partitions…</button>
-            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>Delete…</button>
+            <button type="button" onClick={() => setOpenDialog("grow")}>{t("Add partitions…")}</button>
+            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>{t("Delete…")}</button>
           </>
         )}
       </ResourceHeading>
-      {(notFound || problem !== "") && <p class="panel notice">{problem || "This topic does not exist."}</p>}
+      {(notFound || problem !== "") && <p class="panel notice">{problem || t("This topic does not exist.")}</p>}
       {topic !== null && !notFound && (
         <>
           <Summary topic={topic} rate={written.at(-1)?.perS ?? null} />
@@ -62,8 +63,8 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           {current === "partitions" && (
             <>
               <div class="plots">
-                <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} minScale={1} />
-                <Plot title="Size" hint="Bytes in one replica of each partition" history={stored} value={(s) => s.figure} format={bytes} minScale={1024} inBytes />
+                <Plot title={t("Produced")} hint={t("Records written by producers")} history={written} value={(s) => s.perS} format={perSecond} minScale={1} />
+                <Plot title={t("Size")} hint={t("Bytes in one replica of each partition")} history={stored} value={(s) => s.figure} format={bytes} minScale={1024} inBytes />
               </div>
               <Partitions topic={topic} />
             </>
@@ -72,16 +73,16 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           {current === "settings" && <Settings topic={topic} changed={() => setEpoch(epoch + 1)} />}
           {current === "acls" && <Acls topic={name} />}
           {openDialog === "grow" && (
-            <Dialog title={"Add partitions to " + plainText(name)} action="Add" close={close} run={async (fields) => void (await topicApi.update(name, { partitions: Number(textOf(fields, "partitions")) }))}>
-              <Field label="New total" name="partitions" type="number" value={topic.partitions.length + 1} min={topic.partitions.length + 1} required note="This cannot be undone, and changes which partition a key maps to." />
+            <Dialog title={t("Add partitions to {name}", { name: plainText(name) })} action={t("Add")} close={close} run={async (fields) => void (await topicApi.update(name, { partitions: Number(textOf(fields, "partitions")) }))}>
+              <Field label={t("New total")} name="partitions" type="number" value={topic.partitions.length + 1} min={topic.partitions.length + 1} required note={t("This cannot be undone, and changes which partition a key maps to.")} />
             </Dialog>
           )}
         </>
       )}
       {openDialog === "delete" && (
         <Dialog
-          title={"Delete topic " + plainText(name)}
-          action="Delete"
+          title={t("Delete topic {name}", { name: plainText(name) })}
+          action={t("Delete")}
           danger
           close={close}
           run={async () => {
@@ -89,7 +90,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
             location.hash = link("topics");
           }}
         >
-          <p>All its records, and the offsets that consumer groups have committed for it, will be deleted.</p>
+          <p>{t("All its records, and the offsets that consumer groups have committed for it, will be deleted.")}</p>
         </Dialog>
       )}
     </>
@@ -106,12 +107,12 @@ function Summary({ topic, rate }: { topic: TopicDetails; rate: number | null }) 
     <Facts
       tiles
       values={{
-        Records: <>{shown(total(topic, recordsOf))}{policy.includes("compact") && <small>before compaction</small>}</>,
-        Size: shown(total(topic, (each) => each.bytes), bytes),
-        Produced: shown(rate, perSecond),
-        Partitions: <>{count(topic.partitions.length)}{offline > 0 && <small class="bad">{count(offline)} unavailable</small>}</>,
-        Replicas: <>{replicas}{replicas < topic.replicationFactor && <small>up to {topic.replicationFactor} with more nodes</small>}{behind > 0 && <small class="bad">{count(behind)} under-replicated</small>}</>,
-        Retention: <>{(policy.includes("delete") && limits.join(", ")) || "unlimited"}{policy.includes("compact") && <small>compacted</small>}</>,
+        [t("Records")]: <>{shown(total(topic, recordsOf))}{policy.includes("compact") && <small>{t("before compaction")}</small>}</>,
+        [t("Size")]: shown(total(topic, (each) => each.bytes), bytes),
+        [t("Produced")]: shown(rate, perSecond),
+        [t("Partitions")]: <>{count(topic.partitions.length)}{offline > 0 && <small class="bad">{t("{count} unavailable", { count: count(offline) })}</small>}</>,
+        [t("Replicas")]: <>{replicas}{replicas < topic.replicationFactor && <small>{t("up to {replicationFactor} with more nodes", { replicationFactor: topic.replicationFactor })}</small>}{behind > 0 && <small class="bad">{t("{count} under-replicated", { count: count(behind) })}</small>}</>,
+        [t("Retention")]: <>{(policy.includes("delete") && limits.join(", ")) || t("unlimited")}{policy.includes("compact") && <small>{t("compacted")}</small>}</>,
       }}
     />
   );
@@ -127,24 +128,24 @@ const PARTITION_ORDERS = {
 function Partitions({ topic }: { topic: TopicDetails }) {
   const list = useListControls("partition");
   const { value: cluster } = usePolled("cluster", api.cluster, 0);
-  const nameOf = (node: number) => cluster?.nodes.find((each) => each.node === node)?.name || `node ${node}`;
+  const nameOf = (node: number) => cluster?.nodes.find((each) => each.node === node)?.name || t("node {node}", { node });
   const largest = Math.max(1, ...topic.partitions.map((each) => each.bytes ?? 0));
   const columns: Column<Partition>[] = [
-    { title: "Partition", sort: "partition", cell: (each) => each.partition },
-    { title: "Leader", sort: "leader", cell: (each) => (each.leader < 0 ? <span class="status bad">none</span> : <a href={link("nodes")}>{nameOf(each.leader)}</a>) },
+    { title: t("Partition"), sort: "partition", cell: (each) => each.partition },
+    { title: t("Leader"), sort: "leader", cell: (each) => (each.leader < 0 ? <span class="status bad">{t("none")}</span> : <a href={link("nodes")}>{nameOf(each.leader)}</a>) },
     {
-      title: "Replicas",
+      title: t("Replicas"),
       cell: (each) =>
         each.replicas.map((node) => {
           const isInSync = each.inSyncReplicas.includes(node);
-          return <span key={node} class={isInSync ? "replica status ok" : "replica status bad"}>{nameOf(node)}{!isInSync && " (out of sync)"}</span>;
+          return <span key={node} class={isInSync ? "replica status ok" : "replica status bad"}>{isInSync ? nameOf(node) : t("{node} (out of sync)", { node: nameOf(node) })}</span>;
         }),
     },
-    { title: "Start offset", kind: "number", cell: (each) => shown(each.start) },
-    { title: "End offset", kind: "number", cell: (each) => shown(each.end) },
-    { title: "Records", sort: "records", kind: "number", cell: (each) => shown(recordsOf(each)) },
+    { title: t("Start offset"), kind: "number", cell: (each) => shown(each.start) },
+    { title: t("End offset"), kind: "number", cell: (each) => shown(each.end) },
+    { title: t("Records"), sort: "records", kind: "number", cell: (each) => shown(recordsOf(each)) },
     {
-      title: "Size",
+      title: t("Size"),
       sort: "bytes",
       kind: "number",
       cell: (each) => (
@@ -173,13 +174,13 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
   const isChanged = (each: TopicSetting) => Object.hasOwn(topic.changed, each.name);
   const valueOf = (each: TopicSetting) => topic.settings[each.name] ?? "";
   const columns: Column<TopicSetting>[] = [
-    { title: "Setting", sort: "name", kind: "name", cell: (each) => <>{each.name}<small class="below">{each.description}</small></> },
+    { title: t("Setting"), sort: "name", kind: "name", cell: (each) => <>{each.name}<small class="below">{fromNode(each.description)}</small></> },
     {
-      title: "Value",
+      title: t("Value"),
       cell: (each) => (
         <>
           <span class="setting"><Text value={valueOf(each)} max={40} /></span>
-          {isChanged(each) && <span class="tag accent">changed</span>}
+          {isChanged(each) && <span class="tag accent">{t("changed")}</span>}
           <small class="below">{inUnits(each.name, valueOf(each))}</small>
         </>
       ),
@@ -189,8 +190,8 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
       cell: (setting) =>
         live.canWrite && (
           <div class="buttons">
-            {isChanged(setting) && <button type="button" aria-label={"Reset " + setting.name} onClick={() => setEdit({ setting, reset: true })}>Reset…</button>}
-            <button type="button" aria-label={"Edit " + setting.name} onClick={() => setEdit({ setting, reset: false })}>Edit…</button>
+            {isChanged(setting) && <button type="button" aria-label={t("Reset {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: true })}>{t("Reset…")}</button>}
+            <button type="button" aria-label={t("Edit {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: false })}>{t("Edit…")}</button>
           </div>
         ),
     },
@@ -200,13 +201,13 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
     <>
       <div class="title toolbar">
         <p>{pluralize(Object.keys(topic.changed).length, "changed setting")}</p>
-        <Search label="Find settings" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find settings")} value={list.part.name} onInput={list.find} />
       </div>
       <DataTable page={page} list={list} columns={columns} keyOf={(each) => each.name} />
       {edit !== null && (
         <Dialog
-          title={(edit.reset ? "Reset " : "Edit ") + edit.setting.name}
-          action={edit.reset ? "Reset" : "Save"}
+          title={edit.reset ? t("Reset {name}", { name: edit.setting.name }) : t("Edit {name}", { name: edit.setting.name })}
+          action={edit.reset ? t("Reset") : t("Save")}
           close={() => setEdit(null)}
           run={async (fields) => {
             const key = edit.setting.name;
@@ -214,9 +215,9 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
             changed();
           }}
         >
-          <p>{edit.setting.description}</p>
-          <p>Default: <Text value={edit.setting.defaultValue} /> <small>{inUnits(edit.setting.name, edit.setting.defaultValue)}</small></p>
-          {!edit.reset && <Field label="Value" name="value" value={valueOf(edit.setting)} suggestions={edit.setting.choices} />}
+          <p>{fromNode(edit.setting.description)}</p>
+          <p>{tx("Default: {defaultValue}", { defaultValue: <Text value={edit.setting.defaultValue} /> })} <small>{inUnits(edit.setting.name, edit.setting.defaultValue)}</small></p>
+          {!edit.reset && <Field label={t("Value")} name="value" value={valueOf(edit.setting)} suggestions={edit.setting.choices} />}
         </Dialog>
       )}
     </>

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { link } from "./hash-router";
 import type { Binding } from "./api";
+import { t } from "./i18n";
 import { plainText, Text } from "./text";
 
 const WIDTH = 190;
@@ -147,11 +148,11 @@ function slot(node: Node, at: number, of: number): number {
 
 function keysOf(edge: Edge): string[] {
   if (edge.alternate) {
-    return ["unroutable messages"];
+    return [t("unroutable messages")];
   }
   const keys = [...new Set(edge.keys)].filter((key) => key !== "");
   const shown = keys.slice(0, MAX_KEYS).flatMap((key) => wrapped(key, KEY_WIDTH));
-  return keys.length > MAX_KEYS ? [...shown, `and ${keys.length - MAX_KEYS} more`] : shown;
+  return keys.length > MAX_KEYS ? [...shown, t("and {value} more", { value: keys.length - MAX_KEYS })] : shown;
 }
 
 interface Props {
@@ -181,7 +182,7 @@ function Outline({ vhost, links, focus }: Props) {
   }
   const sources = [...new Set(links.map((binding) => binding.source))].sort();
   return (
-    <ul class="panel outline" aria-label="Exchanges and their bindings">
+    <ul class="panel outline" aria-label={t("Exchanges and their bindings")}>
       {sources.map((source) => (
         <li key={source}>
           <a href={link("exchanges", vhost, source)}>
@@ -194,7 +195,7 @@ function Outline({ vhost, links, focus }: Props) {
                   <Text value={edge.to.name} />
                 </a>
                 {edge.alternate ? (
-                  <small>unroutable messages</small>
+                  <small>{t("unroutable messages")}</small>
                 ) : (
                   edge.keys
                     .filter((key) => key !== "")
@@ -218,7 +219,7 @@ function Diagram({ vhost, links, focus }: Props) {
   const { width, height } = arrange(nodes, edges);
   return (
     <div class="panel scroll picture" tabIndex={0}>
-      <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="Exchanges and their bindings">
+      <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="img" aria-label={t("Exchanges and their bindings")}>
         {edges.map((edge) => (
           <Line key={edge.from.id + " " + edge.to.id + edge.alternate} edge={edge} />
         ))}
@@ -228,7 +229,7 @@ function Diagram({ vhost, links, focus }: Props) {
         {nodes.map((node) => (
           <a key={node.id} href={link(node.isQueue ? "queues" : "exchanges", vhost, node.name)}>
             <g class={(node.isQueue ? "node queue" : "node exchange") + (!node.isQueue && node.name === focus ? " focus" : "")}>
-              <title>{`${node.isQueue ? "Queue" : "Exchange"} ${plainText(node.name)}`}</title>
+              <title>{node.isQueue ? t("Queue {name}", { name: plainText(node.name) }) : t("Exchange {name}", { name: plainText(node.name) })}</title>
               <rect x={node.x} y={node.y} width={WIDTH} height={node.height} rx={node.isQueue ? 3 : node.height < 40 ? 14 : 10} />
               <svg x={node.x + 4} y={node.y} width={WIDTH - 8} height={node.height}>
                 <Lines lines={node.lines} x={WIDTH / 2 - 4} y={node.height / 2 - ((node.lines.length - 1) * LINE) / 2 + 4} anchor="middle" />

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { CallHistory } from "./api/schema";
 import { ago, dateTimeMs, elapsed, pluralize } from "./format";
+import { fromNode, t } from "./i18n";
 import { live } from "./live";
 import { Pager, pageOf, useListControls } from "./paging";
 import { PayloadViewer } from "./payload-viewer";
@@ -9,13 +10,13 @@ import { Text } from "./text";
 import { type Call, type TransactionDetails, hasEnded } from "./transaction-api";
 
 const STATES = {
-  waiting: ["not called", "off"],
-  called: ["in flight", "off"],
-  paused: ["no result", "warn"],
-  parked: ["parked", "bad"],
-  succeeded: ["succeeded", "ok"],
-  failed: ["failed", "bad"],
-  skipped: ["skipped", "off"],
+  waiting: [t("not called"), "off"],
+  called: [t("in flight"), "off"],
+  paused: [t("no result"), "warn"],
+  parked: [t("parked"), "bad"],
+  succeeded: [t("succeeded"), "ok"],
+  failed: [t("failed"), "bad"],
+  skipped: [t("skipped"), "off"],
 } as const;
 
 const isRollback = (call: Call) => ["compensate", "cancel", "rollback"].includes(call.op);
@@ -41,19 +42,19 @@ export function Timeline({ of, history, skip }: Props) {
   const page = pageOf(relevantCalls(of), list.part, () => [], {});
   const endMs = hasEnded(of) ? of.changedMs : Math.max(of.changedMs, Date.now());
   return (
-    <section aria-label="Timeline">
-      <h2>Timeline <small>select a call for its payload and errors</small></h2>
+    <section aria-label={t("Timeline")}>
+      <h2>{t("Timeline")} <small>{t("select a call for its payload and errors")}</small></h2>
       {page.total === 0 ? (
-        <p class="panel notice">This transaction has no calls.</p>
+        <p class="panel notice">{t("This transaction has no calls.")}</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks timeline" onKeyDown={onRowKeyDown}>
             <thead>
               <tr>
-                <th scope="col">Branch</th>
-                <th scope="col">Operation</th>
-                <th scope="col">State</th>
-                <th scope="col" class="number">Duration</th>
+                <th scope="col">{t("Branch")}</th>
+                <th scope="col">{t("Operation")}</th>
+                <th scope="col">{t("State")}</th>
+                <th scope="col" class="number">{t("Duration")}</th>
                 <th scope="col" class="axis"><div><span>0</span><span>{elapsed((endMs - of.createdMs) / 2)}</span><span>{elapsed(endMs - of.createdMs)}</span></div></th>
               </tr>
             </thead>
@@ -89,20 +90,20 @@ function CallRows({ of, history, skip, call, endMs }: Props & { call: Call; endM
             <Text value={call.target} />
           </button>
         </th>
-        <td>{call.op}</td>
+        <td>{fromNode(call.op)}</td>
         <td>
           <span class={"status " + tone}>{label}</span>
           {call.tries > 1 && <span class="tag">{pluralize(call.tries, "attempt")}</span>}
           {live.canWrite && isActive && call.op !== "check" && (call.state === "paused" || call.state === "parked") && (
-            <button type="button" class="inline" onClick={() => skip(call)}>Skip…</button>
+            <button type="button" class="inline" onClick={() => skip(call)}>{t("Skip…")}</button>
           )}
-          {isActive && call.nextMs !== undefined && <small class="below">retry in {ago(call.nextMs - Date.now())}</small>}
+          {isActive && call.nextMs !== undefined && <small class="below">{t("retry in {duration}", { duration: ago(call.nextMs - Date.now()) })}</small>}
         </td>
         <td class="number">{wasCalled && elapsed(untilMs - startMs)}</td>
         <td class="axis">
           <div class="track">
             {wasCalled && <span class={"bar " + tone} title={dateTimeMs(startMs)} style={{ left: share(startMs - of.createdMs), width: share(untilMs - startMs) }} />}
-            {attempts.map((each) => <span key={each.attempt} class="attempt" title={`Attempt ${each.attempt}`} style={{ left: share(each.atMs - of.createdMs) }} />)}
+            {attempts.map((each) => <span key={each.attempt} class="attempt" title={t("Attempt {attempt}", { attempt: each.attempt })} style={{ left: share(each.atMs - of.createdMs) }} />)}
           </div>
         </td>
       </tr>
@@ -111,21 +112,21 @@ function CallRows({ of, history, skip, call, endMs }: Props & { call: Call; endM
           <td colSpan={5}>
             <div class="whole halves">
               {payload !== undefined && payload.payload !== "" ? (
-                <PayloadViewer title="Payload" value={payload.payload} encoding={payload.encoding} />
+                <PayloadViewer title={t("Payload")} value={payload.payload} encoding={payload.encoding} />
               ) : (
-                <p class="faint">{history.payloads === undefined ? "Payloads require the operator role." : history.payloads.length === 0 ? "The payload is no longer retained." : "This call has no payload."}</p>
+                <p class="faint">{history.payloads === undefined ? t("Payloads require the operator role.") : history.payloads.length === 0 ? t("The payload is no longer retained.") : t("This call has no payload.")}</p>
               )}
               <div>
-                <h3>Errors, newest first</h3>
+                <h3>{t("Errors, newest first")}</h3>
                 <ul class="attempts">
                   {[...attempts].reverse().map((each) => (
                     <li key={each.attempt}>
-                      <small class="below">Attempt {each.attempt}, {dateTimeMs(each.atMs)}</small>
-                      <Text value={each.problem || "still in progress"} />
+                      <small class="below">{t("Attempt {attempt}, {time}", { attempt: each.attempt, time: dateTimeMs(each.atMs) })}</small>
+                      <Text value={each.problem || t("still in progress")} />
                     </li>
                   ))}
                   {attempts.length === 0 && call.problem !== "" && <li><Text value={call.problem} /></li>}
-                  {missing > 0 ? <li class="faint">{pluralize(missing, "earlier attempt")} not retained</li> : attempts.length === 0 && call.problem === "" && <li class="faint">none</li>}
+                  {missing > 0 ? <li class="faint">{t("{earlierAttempts} not retained", { earlierAttempts: pluralize(missing, "earlier attempt") })}</li> : attempts.length === 0 && call.problem === "" && <li class="faint">{t("none")}</li>}
                 </ul>
               </div>
             </div>

@@ -3,6 +3,7 @@ import { link, linkBack, setViewParams, useHashLocation } from "./hash-router";
 import { Dialog, errorMessage } from "./dialog";
 import { Field, textOf } from "./forms";
 import { count, dateTime, elapsed } from "./format";
+import { clauses, fromNode, t, tx } from "./i18n";
 import { live } from "./live";
 import { usePolled } from "./polling";
 import { Search, onRowKeyDown } from "./search";
@@ -12,31 +13,31 @@ import { Timeline } from "./transaction-timeline";
 import { hasEnded, transactionApi, type Call, type State, type Transaction, type TransactionDetails } from "./transaction-api";
 
 const POLL_INTERVAL_MS = 2_000;
-const CHOICES: Record<State, string> = { "": "All", open: "Open", held_up: "Stalled", parked: "Parked", failed: "Rolled back" };
+const CHOICES: Record<State, string> = { "": t("All"), open: t("Open"), held_up: t("Stalled"), parked: t("Parked"), failed: t("Rolled back") };
 
-const MODES = { saga: "saga", tcc: "TCC", xa: "XA", at: "AT", message: "message", workflow: "workflow" };
+const MODES = { saga: t("saga"), tcc: "TCC", xa: "XA", at: "AT", message: t("message"), workflow: t("workflow") };
 
 /**
  * Returns a transaction's status label, and the CSS classes that show whether it needs attention.
  */
 function statusOf(each: Transaction): [label: string, statusClass: string] {
   if (each.parked) {
-    return ["parked, needs an operator", "status bad"];
+    return [t("parked, needs an operator"), "status bad"];
   }
   if (each.stopped) {
-    return ["stopped, not rolled back", "status bad"];
+    return [t("stopped, not rolled back"), "status bad"];
   }
   if (each.skipped && hasEnded(each)) {
-    return [each.status === "failed" ? "rolled back, calls skipped" : "succeeded, calls skipped", "status warn"];
+    return [each.status === "failed" ? t("rolled back, calls skipped") : t("succeeded, calls skipped"), "status warn"];
   }
   const label = {
-    prepared: "undecided",
-    submitted: "in progress",
-    aborting: "rolling back",
-    succeeded: "succeeded",
-    failed: "rolled back",
+    prepared: t("undecided"),
+    submitted: t("in progress"),
+    aborting: t("rolling back"),
+    succeeded: t("succeeded"),
+    failed: t("rolled back"),
   }[each.status];
-  return each.heldUp ? [label + ", stalled", "status warn"] : [label, each.status === "succeeded" ? "status ok" : "status off"];
+  return each.heldUp ? [clauses(label, t("stalled")), "status warn"] : [label, each.status === "succeeded" ? "status ok" : "status off"];
 }
 
 /** Lists distributed transactions, newest first, or shows one. */
@@ -53,36 +54,36 @@ function List() {
   return (
     <>
       <div class="title">
-        <h1>Transactions</h1>
-        <div class="choices" role="group" aria-label="Filter by state">
+        <h1>{t("Transactions")}</h1>
+        <div class="choices" role="group" aria-label={t("Filter by state")}>
           {Object.entries(CHOICES).map(([each, title]) => (
             <button key={each} type="button" aria-pressed={each === state} onClick={() => setViewParams({ state: each, after: "" }, true)}>
               {title}
             </button>
           ))}
         </div>
-        <select aria-label="Filter by mode" value={mode} onChange={(event) => setViewParams({ mode: event.currentTarget.value, after: "" }, true)}>
-          {Object.entries({ "": "All modes", ...MODES }).map(([each, title]) => <option key={each} value={each}>{title}</option>)}
+        <select aria-label={t("Filter by mode")} value={mode} onChange={(event) => setViewParams({ mode: event.currentTarget.value, after: "" }, true)}>
+          {Object.entries({ "": t("All modes"), ...MODES }).map(([each, title]) => <option key={each} value={each}>{title}</option>)}
         </select>
-        <Search label="Find an ID, address or note" value={search} onInput={(find) => setViewParams({ find, after: "" }, false)} />
+        <Search label={t("Find an ID, address or note")} value={search} onInput={(find) => setViewParams({ find, after: "" }, false)} />
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {value !== null &&
         (value.items.length === 0 ? (
           <p class="panel notice">
             {state + search + mode + after === ""
-              ? "No transactions yet."
+              ? t("No transactions yet.")
               : search === ""
-                ? "No transactions match the filter."
-                : "No transaction ID, address or note matches the search."}
+                ? t("No transactions match the filter.")
+                : t("No transaction ID, address or note matches the search.")}
           </p>
         ) : (
           <TransactionRows items={value.items} />
         ))}
       {(after !== "" || value?.next !== undefined) && (
-        <nav class="pager" aria-label="Pagination">
-          <button type="button" disabled={after === ""} onClick={() => setViewParams({ after: "" }, true)}>Newest</button>
-          <button type="button" disabled={value?.next === undefined} onClick={() => setViewParams({ after: value?.next ?? "" }, true)}>Older</button>
+        <nav class="pager" aria-label={t("Pagination")}>
+          <button type="button" disabled={after === ""} onClick={() => setViewParams({ after: "" }, true)}>{t("Newest")}</button>
+          <button type="button" disabled={value?.next === undefined} onClick={() => setViewParams({ after: value?.next ?? "" }, true)}>{t("Older")}</button>
         </nav>
       )}
     </>
@@ -97,12 +98,12 @@ export function TransactionRows({ items }: { items: Transaction[] }) {
       <table class="stacks" onKeyDown={onRowKeyDown}>
         <thead>
           <tr>
-            <th scope="col">Transaction</th>
-            <th scope="col">State</th>
-            <th scope="col">Started</th>
-            <th scope="col" class="number">Duration</th>
-            <th scope="col" class="number">Branches</th>
-            <th scope="col">Error</th>
+            <th scope="col">{t("Transaction")}</th>
+            <th scope="col">{t("State")}</th>
+            <th scope="col">{t("Started")}</th>
+            <th scope="col" class="number">{t("Duration")}</th>
+            <th scope="col" class="number">{t("Branches")}</th>
+            <th scope="col">{t("Error")}</th>
           </tr>
         </thead>
         <tbody>
@@ -119,9 +120,9 @@ export function TransactionRows({ items }: { items: Transaction[] }) {
                 <td>
                   <span class={statusClass}>{label}</span>
                 </td>
-                <td data-label="started">{dateTime(each.createdMs)}</td>
-                <td class="number" data-label="duration">{durationOf(each)}</td>
-                <td class="number" data-label="branches">
+                <td data-label={t("started")}>{dateTime(each.createdMs)}</td>
+                <td class="number" data-label={t("duration")}>{durationOf(each)}</td>
+                <td class="number" data-label={t("branches")}>
                   {count(each.branches)}
                 </td>
                 <td class="name">
@@ -144,8 +145,8 @@ function TransactionPage({ gid }: { gid: string }) {
   const value = notFound ? undefined : found?.[0];
   return (
     <>
-      <ResourceHeading name={gid} up={linkBack("transactions")} upLabel="All transactions" />
-      {notFound && <p class="panel notice">This transaction does not exist, or it finished and is no longer retained.</p>}
+      <ResourceHeading name={gid} up={linkBack("transactions")} upLabel={t("All transactions")} />
+      {notFound && <p class="panel notice">{t("This transaction does not exist, or it finished and is no longer retained.")}</p>}
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {value !== undefined && (
         <>
@@ -157,8 +158,8 @@ function TransactionPage({ gid }: { gid: string }) {
       )}
       {skipped !== null && (
         <Dialog
-          title={`Skip branch ${skipped.branch}`}
-          action="Skip"
+          title={t("Skip branch {branch}", { branch: skipped.branch })}
+          action={t("Skip")}
           danger
           close={() => setSkipped(null)}
           run={async (fields) => {
@@ -167,10 +168,9 @@ function TransactionPage({ gid }: { gid: string }) {
           }}
         >
           <p>
-            The transaction continues as if the call to <Text value={skipped.target} /> had succeeded. Skip it only if
-            the work was done manually or is not needed.
+            {tx("The transaction continues as if the call to {target} had succeeded. Skip it only if the work was done manually or is not needed.", { target: <Text value={skipped.target} /> })}
           </p>
-          <Field label="Reason" name="reason" required />
+          <Field label={t("Reason")} name="reason" required />
         </Dialog>
       )}
     </>
@@ -182,12 +182,12 @@ function Summary({ of }: { of: TransactionDetails }) {
   return (
     <Facts
       values={{
-        State: <span class={statusClass}>{label}</span>,
-        Mode: MODES[of.mode],
-        Started: <>{dateTime(of.createdMs)}{of.user !== "" && <> by <Text value={of.user} /></>}</>,
-        Duration: durationOf(of),
-        Note: of.note !== "" && of.note !== "{}" && <Text value={of.note} max={200} />,
-        [of.stopped ? "Stop reason" : of.status === "succeeded" ? "Result" : "Rollback reason"]: of.reason !== "" && <Text value={of.reason} />,
+        [t("State")]: <span class={statusClass}>{label}</span>,
+        [t("Mode")]: MODES[of.mode],
+        [t("Started")]: of.user === "" ? dateTime(of.createdMs) : <>{tx("{time} by {user}", { time: dateTime(of.createdMs), user: <Text value={of.user} /> })}</>,
+        [t("Duration")]: durationOf(of),
+        [t("Note")]: of.note !== "" && of.note !== "{}" && <Text value={of.note} max={200} />,
+        [of.stopped ? t("Stop reason") : of.status === "succeeded" ? t("Result") : t("Rollback reason")]: of.reason !== "" && <Text value={of.reason} />,
       }}
     />
   );
@@ -213,12 +213,12 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
       <div class="buttons mending">
         {live.canWrite && of.heldUp && (
           <button type="button" class="primary" onClick={() => void retry()}>
-            Retry now
+            {t("Retry now")}
           </button>
         )}
         {live.canWrite && of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
           <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
-            Roll back…
+            {t("Roll back…")}
           </button>
         )}
       </div>
@@ -229,8 +229,8 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
       )}
       {openDialog && (
         <Dialog
-          title="Roll back transaction"
-          action="Roll back"
+          title={t("Roll back transaction")}
+          action={t("Roll back")}
           danger
           close={() => setOpenDialog(false)}
           run={async (fields) => {
@@ -238,8 +238,8 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
             changed();
           }}
         >
-          <p>Each service is called to undo its work. Your user name and the reason are recorded with the transaction.</p>
-          <Field label="Reason" name="reason" required />
+          <p>{t("Each service is called to undo its work. Your user name and the reason are recorded with the transaction.")}</p>
+          <Field label={t("Reason")} name="reason" required />
         </Dialog>
       )}
     </>
@@ -249,7 +249,7 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
 function OperatorActions({ of }: { of: TransactionDetails }) {
   return of.acts.length === 0 ? null : (
     <section>
-      <h2>Operator actions</h2>
+      <h2>{t("Operator actions")}</h2>
       <div class="panel scroll">
         <table class="stacks">
           <tbody>
@@ -257,9 +257,9 @@ function OperatorActions({ of }: { of: TransactionDetails }) {
               <tr key={at}>
                 <th scope="row">{dateTime(act.atMs)}</th>
                 <td class="name">
-                  <Text value={act.user || "anonymous"} />
+                  <Text value={act.user || t("anonymous")} />
                 </td>
-                <td>{act.what}</td>
+                <td>{fromNode(act.what)}</td>
                 <td class="name">
                   {act.reason !== "" && <Text value={act.reason} />}
                 </td>

@@ -4,7 +4,8 @@ import { link, linkBack } from "./hash-router";
 import { api, type Permission, type User as UserInfo } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { dateTime } from "./format";
+import { dateTime, pluralize } from "./format";
+import { fromNode, t, tx, verbatim } from "./i18n";
 import { usePolled } from "./polling";
 import { live } from "./live";
 import { DEFAULT_VHOST } from "./paging";
@@ -15,11 +16,11 @@ const POLL_INTERVAL_MS = 3_000;
 const ALL = ".*";
 
 const ROLES = {
-  ADMIN: "admin: full access",
-  OPERATOR: "operator: full access except users",
-  VIEWER: "viewer: read access except users",
-  SERVICE: "service: registers applications",
-  CLIENT: "client: queues only",
+  ADMIN: t("admin: full access"),
+  OPERATOR: t("operator: full access except users"),
+  VIEWER: t("viewer: read access except users"),
+  SERVICE: t("service: registers applications"),
+  CLIENT: t("client: queues only"),
 };
 
 /** A secret that is shown only once, because the node does not store it. */
@@ -31,7 +32,7 @@ interface Secret {
 function OneTimeSecret({ value }: { value: Secret | null }) {
   return value === null ? null : (
     <div class="panel notice told" role="status">
-      <p>{value.what} Copy it now: it will not be shown again.</p>
+      <p>{t("{what} Copy it now: it will not be shown again.", { what: value.what })}</p>
       <pre tabIndex={0}>{value.secret}</pre>
     </div>
   );
@@ -59,35 +60,34 @@ export function Users() {
       // The node now requires authentication, also from this console.
       await live.signIn(name, password);
     }
-    setStatusText(`The user ${plainText(name)} was created.`);
-    setSecret(created.password === undefined ? null : { what: `Password for ${plainText(name)}.`, secret: created.password });
+    setStatusText(t("The user {name} was created.", { name: plainText(name) }));
+    setSecret(created.password === undefined ? null : { what: t("Password for {name}.", { name: plainText(name) }), secret: created.password });
   };
   return (
     <>
       <div class="title">
-        <p>Users, with their roles and permissions.</p>
+        <p>{t("Users, with their roles and permissions.")}</p>
         <button type="button" onClick={() => setAdding(true)}>
-          New user…
+          {t("New user…")}
         </button>
       </div>
       <StatusMessage text={statusText} />
       <OneTimeSecret value={secret} />
       {users === null ? null : isFirst ? (
         <p class="panel notice">
-          No users exist, so any client on this machine has access. The first user is an admin. Once it exists, all
-          clients must authenticate, including applications.
+          {t("No users exist, so any client on this machine has access. The first user is an admin. Once it exists, all clients must authenticate, including applications.")}
         </p>
       ) : (
         <div class="panel scroll">
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">User</th>
-                <th scope="col">Role</th>
-                <th scope="col">Namespaces</th>
-                <th scope="col">Home</th>
-                <th scope="col">Virtual hosts</th>
-                <th scope="col" class="number">Tokens</th>
+                <th scope="col">{t("User")}</th>
+                <th scope="col">{t("Role")}</th>
+                <th scope="col">{t("Namespaces")}</th>
+                <th scope="col">{t("Home")}</th>
+                <th scope="col">{t("Virtual hosts")}</th>
+                <th scope="col" class="number">{t("Tokens")}</th>
               </tr>
             </thead>
             <tbody>
@@ -98,9 +98,9 @@ export function Users() {
                       <Text value={each.name} />
                     </a>
                   </th>
-                  <td>{each.role.toLowerCase()}</td>
-                  <td class="name">{each.namespaces.length === 0 ? <span class="faint">all</span> : <Text value={each.namespaces.join(", ")} />}</td>
-                  <td class="name" data-label="home">
+                  <td>{fromNode(each.role.toLowerCase())}</td>
+                  <td class="name">{each.namespaces.length === 0 ? <span class="faint">{t("all")}</span> : <Text value={each.namespaces.join(", ")} />}</td>
+                  <td class="name" data-label={t("home")}>
                     <Text value={each.home} />
                   </td>
                   <td class="name">
@@ -109,11 +109,11 @@ export function Users() {
                         permissions
                           ?.filter((one) => one.user === each.name)
                           .map((one) => one.vhost)
-                          .join(", ") || "none"
+                          .join(", ") || t("none")
                       }
                     />
                   </td>
-                  <td class="number" data-label="tokens">
+                  <td class="number" data-label={t("tokens")}>
                     {each.tokens.length}
                   </td>
                 </tr>
@@ -123,19 +123,19 @@ export function Users() {
         </div>
       )}
       {adding && (
-        <Dialog title="New user" action="Create" close={() => setAdding(false)} run={add}>
-          <Field label="Name" name="name" required />
-          {!isFirst && <Choice label="Role" name="role" value="CLIENT" choices={ROLES} />}
+        <Dialog title={t("New user")} action={t("Create")} close={() => setAdding(false)} run={add}>
+          <Field label={t("Name")} name="name" required />
+          {!isFirst && <Choice label={t("Role")} name="role" value="CLIENT" choices={ROLES} />}
           <Field
-            label="Password"
+            label={t("Password")}
             name="password"
             type="password"
             required={isFirst}
-            {...(isFirst ? {} : { placeholder: "generated", note: "Leave empty to generate a password, which is shown once." })}
+            {...(isFirst ? {} : { placeholder: t("generated"), note: t("Leave empty to generate a password, which is shown once.") })}
           />
-          {!isFirst && <Field label="Restrict to namespaces" name="namespaces" placeholder="all" note="Comma-separated." />}
-          {!isFirst && <Field label="Home namespace" name="home" placeholder="default" note="The namespace in which the user's clients work." />}
-          {isFirst && <p class="faint">The first user is an admin. You will be signed in as this user.</p>}
+          {!isFirst && <Field label={t("Restrict to namespaces")} name="namespaces" placeholder={t("all")} note={t("Comma-separated.")} />}
+          {!isFirst && <Field label={t("Home namespace")} name="home" placeholder={verbatim("default")} note={t("The namespace in which the user's clients work.")} />}
+          {isFirst && <p class="faint">{t("The first user is an admin. You will be signed in as this user.")}</p>}
         </Dialog>
       )}
     </>
@@ -171,67 +171,63 @@ export function User({ name }: { name: string }) {
     return null;
   }
   if (user === undefined) {
-    return <p class="panel notice">This user does not exist.</p>;
+    return <p class="panel notice">{t("This user does not exist.")}</p>;
   }
+  const summary = { role: fromNode(user.role.toLowerCase()), home: <Text value={user.home} />, time: dateTime(user.createdMs) };
   const own = permissions?.filter((each) => each.user === name) ?? [];
   const without = vhosts?.filter((vhost) => own.every((each) => each.vhost !== vhost.name)).map((each) => each.name) ?? [];
   return (
     <>
       <a class="up" href={linkBack("admin", "users")}>
-        All users
+        {t("All users")}
       </a>
       <div class="title">
         <h2>
           <Text value={name} />
         </h2>
         <p>
-          {user.role.toLowerCase()}
-          {user.namespaces.length > 0 && (
-            <>
-              {" "}
-              in <Text value={user.namespaces.join(", ")} />
-            </>
-          )}
-          , home <Text value={user.home} />, created {dateTime(user.createdMs)}
+          {user.namespaces.length > 0
+            ? tx("{role} in {namespaces}, home {home}, created {time}", { ...summary, namespaces: <Text value={user.namespaces.join(", ")} /> })
+            : tx("{role}, home {home}, created {time}", summary)}
         </p>
         <div class="buttons">
           <button type="button" onClick={() => setOpenDialog("change")}>
-            Change role…
+            {t("Change role…")}
           </button>
           <button type="button" onClick={() => setOpenDialog("password")}>
-            Set password…
+            {t("Set password…")}
           </button>
           <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
-            Delete…
+            {t("Delete…")}
           </button>
         </div>
       </div>
       <StatusMessage text={statusText} />
       <OneTimeSecret value={secret} />
-      <section aria-label="Permissions">
+      <section aria-label={t("Permissions")}>
         <div class="title">
           <h2>
-            Permissions<small>for messaging, by virtual host</small>
+            {t("Permissions")}<small>{t("for messaging, by virtual host")}</small>
           </h2>
           <button
             type="button"
             disabled={without.length === 0}
             onClick={() => setOpenDialog({ user: name, vhost: "", configure: ALL, write: ALL, read: ALL })}
           >
-            Add…
+            {t("Add…")}
           </button>
         </div>
         {own.length === 0 ? (
-          <p class="panel notice">No permissions: this user cannot connect with an AMQP client.</p>
+          <p class="panel notice">{t("No permissions: this user cannot connect with an AMQP client.")}</p>
         ) : (
           <div class="panel scroll">
             <table class="stacks">
               <thead>
                 <tr>
-                  <th scope="col">Virtual host</th>
-                  <th scope="col">Configure</th>
-                  <th scope="col">Write</th>
-                  <th scope="col">Read</th>
+                  <th scope="col">{t("Virtual host")}</th>
+                  <th scope="col">{t("Configure")}</th>
+                  <th scope="col">{t("Write")}</th>
+                  <th scope="col">{t("Read")}</th>
                   <th scope="col">{""}</th>
                 </tr>
               </thead>
@@ -241,21 +237,21 @@ export function User({ name }: { name: string }) {
                     <th scope="row" class="name">
                       <Text value={each.vhost} />
                     </th>
-                    <PatternCell label="configure" pattern={each.configure} />
-                    <PatternCell label="write" pattern={each.write} />
-                    <PatternCell label="read" pattern={each.read} />
+                    <PatternCell label={t("configure")} pattern={each.configure} />
+                    <PatternCell label={t("write")} pattern={each.write} />
+                    <PatternCell label={t("read")} pattern={each.read} />
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit permissions in ${plainText(each.vhost)}`} onClick={() => setOpenDialog(each)}>
-                          Edit…
+                        <button type="button" aria-label={t("Edit permissions in {vhost}", { vhost: plainText(each.vhost) })} onClick={() => setOpenDialog(each)}>
+                          {t("Edit…")}
                         </button>
                         <button
                           type="button"
                           class="danger"
-                          aria-label={`Revoke permissions in ${plainText(each.vhost)}`}
+                          aria-label={t("Revoke permissions in {vhost}", { vhost: plainText(each.vhost) })}
                           onClick={() => setOpenDialog({ revoke: each })}
                         >
-                          Revoke…
+                          {t("Revoke…")}
                         </button>
                       </div>
                     </td>
@@ -266,17 +262,17 @@ export function User({ name }: { name: string }) {
           </div>
         )}
       </section>
-      <section aria-label="Tokens">
+      <section aria-label={t("Tokens")}>
         <div class="title">
           <h2>
-            Tokens<small>equivalent to the password, and revocable individually</small>
+            {t("Tokens")}<small>{t("equivalent to the password, and revocable individually")}</small>
           </h2>
           <button type="button" onClick={() => setOpenDialog("token")}>
-            New token…
+            {t("New token…")}
           </button>
         </div>
         {user.tokens.length === 0 ? (
-          <p class="panel notice">No tokens.</p>
+          <p class="panel notice">{t("No tokens.")}</p>
         ) : (
           <div class="panel">
             <table>
@@ -287,8 +283,8 @@ export function User({ name }: { name: string }) {
                       <Text value={each} />
                     </th>
                     <td class="number">
-                      <button type="button" class="danger" aria-label={`Revoke token ${plainText(each)}`} onClick={() => setOpenDialog({ token: each })}>
-                        Revoke…
+                      <button type="button" class="danger" aria-label={t("Revoke token {name}", { name: plainText(each) })} onClick={() => setOpenDialog({ token: each })}>
+                        {t("Revoke…")}
                       </button>
                     </td>
                   </tr>
@@ -307,7 +303,7 @@ export function User({ name }: { name: string }) {
 function PatternCell({ label, pattern }: { label: string; pattern: string }) {
   return (
     <td class="name" data-label={label}>
-      {pattern === ALL ? "all" : pattern === "" || pattern === "^$" ? <span class="faint">none</span> : <Text value={pattern} />}
+      {pattern === ALL ? t("all") : pattern === "" || pattern === "^$" ? <span class="faint">{t("none")}</span> : <Text value={pattern} />}
     </td>
   );
 }
@@ -330,8 +326,8 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
   if (openDialog === "change") {
     return (
       <Dialog
-        title="Change role"
-        action="Change"
+        title={t("Change role")}
+        action={t("Change")}
         close={close}
         run={async (fields) => {
           const role = textOf(fields, "role");
@@ -341,43 +337,43 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
             ...(role === "ADMIN" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }),
             ...(home === user.home ? {} : { home }),
           });
-          onResult("Role changed.");
+          onResult(t("Role changed."));
         }}
       >
-        <p>A change signs {shown} out of all console sessions.</p>
-        <Choice label="Role" name="role" value={user.role} choices={ROLES} />
+        <p>{tx("A change signs {name} out of all console sessions.", { name: shown })}</p>
+        <Choice label={t("Role")} name="role" value={user.role} choices={ROLES} />
         <Field
-          label="Restrict to namespaces"
+          label={t("Restrict to namespaces")}
           name="namespaces"
           value={user.namespaces.join(", ")}
-          placeholder="all"
-          note="Comma-separated. Admins have access to all."
+          placeholder={t("all")}
+          note={t("Comma-separated. Admins have access to all.")}
         />
-        <Field label="Home namespace" name="home" value={user.home} note="The namespace in which the user's clients work. A change moves no data." />
+        <Field label={t("Home namespace")} name="home" value={user.home} note={t("The namespace in which the user's clients work. A change moves no data.")} />
       </Dialog>
     );
   }
   if (openDialog === "password") {
     return (
       <Dialog
-        title="Set password"
-        action="Set"
+        title={t("Set password")}
+        action={t("Set")}
         close={close}
         run={async (fields) => {
           await api.changeUser(name, { password: textOf(fields, "password") });
-          onResult("Password changed.");
+          onResult(t("Password changed."));
         }}
       >
-        <p>The old password of {shown} stops working: applications that use it are rejected when they reconnect. Tokens remain valid.</p>
-        <Field label="Password" name="password" type="password" required />
+        <p>{tx("The old password of {name} stops working: applications that use it are rejected when they reconnect. Tokens remain valid.", { name: shown })}</p>
+        <Field label={t("Password")} name="password" type="password" required />
       </Dialog>
     );
   }
   if (openDialog === "delete") {
     return (
       <Dialog
-        title="Delete user"
-        action="Delete"
+        title={t("Delete user")}
+        action={t("Delete")}
         danger
         close={close}
         run={async () => {
@@ -386,8 +382,7 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
         }}
       >
         <p>
-          {shown} will be deleted with {user.tokens.length === 1 ? "1 token" : `${user.tokens.length} tokens`} and all
-          permissions. Applications that authenticate as this user are rejected.
+          {tx("{name} will be deleted with {tokens} and all permissions. Applications that authenticate as this user are rejected.", { name: shown, tokens: pluralize(user.tokens.length, "token") })}
         </p>
       </Dialog>
     );
@@ -395,33 +390,33 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
   if (openDialog === "token") {
     return (
       <Dialog
-        title="New token"
-        action="Create"
+        title={t("New token")}
+        action={t("Create")}
         close={close}
         run={async (fields) => {
           const label = textOf(fields, "label");
           const { token } = await api.addToken(name, label);
-          onResult("", { what: `Token ${plainText(label)}.`, secret: token });
+          onResult("", { what: t("Token {label}.", { label: plainText(label) }), secret: token });
         }}
       >
-        <Field label="Label" name="label" required placeholder="ci" note="The token's purpose. The label identifies it in lists and when you revoke it." />
+        <Field label={t("Label")} name="label" required placeholder={verbatim("ci")} note={t("The token's purpose. The label identifies it in lists and when you revoke it.")} />
       </Dialog>
     );
   }
   if ("token" in openDialog) {
     return (
       <Dialog
-        title="Revoke token"
-        action="Revoke"
+        title={t("Revoke token")}
+        action={t("Revoke")}
         danger
         close={close}
         run={async () => {
           await api.deleteToken(name, openDialog.token);
-          onResult("Token revoked.");
+          onResult(t("Token revoked."));
         }}
       >
         <p>
-          Clients that use the token <Text value={openDialog.token} /> of {shown} are rejected from now on.
+          {tx("Clients that use the token {token} of {name} are rejected from now on.", { token: <Text value={openDialog.token} />, name: shown })}
         </p>
       </Dialog>
     );
@@ -429,17 +424,17 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
   if ("revoke" in openDialog) {
     return (
       <Dialog
-        title="Revoke permissions"
-        action="Revoke"
+        title={t("Revoke permissions")}
+        action={t("Revoke")}
         danger
         close={close}
         run={async () => {
           await api.deletePermission(openDialog.revoke);
-          onResult("Permissions revoked.");
+          onResult(t("Permissions revoked."));
         }}
       >
         <p>
-          {shown} loses access to the virtual host <Text value={openDialog.revoke.vhost} />.
+          {tx("{name} loses access to the virtual host {vhost}.", { name: shown, vhost: <Text value={openDialog.revoke.vhost} /> })}
         </p>
       </Dialog>
     );
@@ -447,8 +442,8 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
   const isNew = openDialog.vhost === "";
   return (
     <Dialog
-      title={isNew ? "Add permissions" : "Edit permissions"}
-      action={isNew ? "Add" : "Save"}
+      title={isNew ? t("Add permissions") : t("Edit permissions")}
+      action={isNew ? t("Add") : t("Save")}
       close={close}
       run={async (fields) => {
         await api.putPermission({
@@ -458,25 +453,25 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
           write: textOf(fields, "write"),
           read: textOf(fields, "read"),
         });
-        onResult("Permissions saved.");
+        onResult(t("Permissions saved."));
       }}
     >
       {isNew ? (
         <Choice
-          label="Virtual host"
+          label={t("Virtual host")}
           name="vhost"
           value={without.includes(DEFAULT_VHOST) ? DEFAULT_VHOST : without[0]}
           choices={Object.fromEntries(without.map((each) => [each, plainText(each)]))}
         />
       ) : (
         <p>
-          Virtual host <Text value={openDialog.vhost} />
+          {tx("Virtual host {vhost}", { vhost: <Text value={openDialog.vhost} /> })}
         </p>
       )}
-      <p class="faint">Regular expressions for queue and exchange names: .* matches all, and an empty field matches none.</p>
-      <Field label="Configure (declare and delete)" name="configure" value={openDialog.configure} />
-      <Field label="Write (publish)" name="write" value={openDialog.write} />
-      <Field label="Read (consume)" name="read" value={openDialog.read} />
+      <p class="faint">{t("Regular expressions for queue and exchange names: .* matches all, and an empty field matches none.")}</p>
+      <Field label={t("Configure (declare and delete)")} name="configure" value={openDialog.configure} />
+      <Field label={t("Write (publish)")} name="write" value={openDialog.write} />
+      <Field label={t("Read (consume)")} name="read" value={openDialog.read} />
     </Dialog>
   );
 }

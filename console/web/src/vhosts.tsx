@@ -4,6 +4,7 @@ import { api, type Limit, type Vhost } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
 import { count, pluralize } from "./format";
+import { t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { DEFAULT_VHOST } from "./paging";
@@ -11,7 +12,7 @@ import { plainText, Text } from "./text";
 import { StatusMessage } from "./status-message";
 
 const POLL_INTERVAL_MS = 3_000;
-const LIMITS = { "max-queues": "Max queues", "max-connections": "Max connections" };
+const LIMITS = { "max-queues": t("Max queues"), "max-connections": t("Max connections") };
 
 /** Lists and edits virtual hosts, which are isolated sets of queues and exchanges. */
 export function VirtualHosts() {
@@ -31,10 +32,10 @@ export function VirtualHosts() {
   return (
     <>
       <div class="title">
-        <p>Each virtual host has its own queues, exchanges, policies and permissions.</p>
+        <p>{t("Each virtual host has its own queues, exchanges, policies and permissions.")}</p>
         {canWrite && (
           <button type="button" onClick={() => setEdited("new")}>
-            New virtual host…
+            {t("New virtual host…")}
           </button>
         )}
       </div>
@@ -44,15 +45,15 @@ export function VirtualHosts() {
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">Virtual host</th>
-                <th scope="col">Description</th>
+                <th scope="col">{t("Virtual host")}</th>
+                <th scope="col">{t("Description")}</th>
                 <th scope="col" class="number">
-                  Queues
+                  {t("Queues")}
                 </th>
                 <th scope="col" class="number">
-                  Exchanges
+                  {t("Exchanges")}
                 </th>
-                <th scope="col">Limits</th>
+                <th scope="col">{t("Limits")}</th>
                 {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
@@ -65,32 +66,32 @@ export function VirtualHosts() {
                     </a>
                   </th>
                   <td class="name">{each.description !== "" && <Text value={each.description} max={1_000} />}</td>
-                  <td class="number" data-label="queues">
+                  <td class="number" data-label={t("queues")}>
                     {count(each.queues)}
                   </td>
-                  <td class="number" data-label="exchanges">
+                  <td class="number" data-label={t("exchanges")}>
                     {count(each.exchanges)}
                   </td>
                   <td>
                     {Object.keys(LIMITS)
                       .filter((limit) => (most(each, limit) ?? -1) >= 0)
-                      .map((limit) => `${count(most(each, limit)!)} ${limit.slice(4)}`)
-                      .join(", ") || <span class="faint">none</span>}
+                      .map((limit) => (limit === "max-queues" ? pluralize(most(each, limit)!, "queue") : pluralize(most(each, limit)!, "connection")))
+                      .join(", ") || <span class="faint">{t("none")}</span>}
                   </td>
                   {canWrite && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit virtual host ${plainText(each.name)}`} onClick={() => setEdited(each)}>
-                          Edit…
+                        <button type="button" aria-label={t("Edit virtual host {name}", { name: plainText(each.name) })} onClick={() => setEdited(each)}>
+                          {t("Edit…")}
                         </button>
                         {each.name !== DEFAULT_VHOST && (
                           <button
                             type="button"
                             class="danger"
-                            aria-label={`Delete virtual host ${plainText(each.name)}`}
+                            aria-label={t("Delete virtual host {name}", { name: plainText(each.name) })}
                             onClick={() => setRemoved(each)}
                           >
-                            Delete…
+                            {t("Delete…")}
                           </button>
                         )}
                       </div>
@@ -131,33 +132,33 @@ function Form({ vhost, limits, onResult, close }: FormProps) {
         await api.deleteVhostLimit(name, limit);
       }
     }
-    onResult(`The virtual host ${plainText(name)} was ${vhost === null ? "created" : "updated"}.`);
+    onResult(vhost === null ? t("The virtual host {name} was created.", { name: plainText(name) }) : t("The virtual host {name} was updated.", { name: plainText(name) }));
   };
   return (
-    <Dialog title={vhost === null ? "New virtual host" : "Edit virtual host"} action={vhost === null ? "Create" : "Save"} close={close} run={run}>
+    <Dialog title={vhost === null ? t("New virtual host") : t("Edit virtual host")} action={vhost === null ? t("Create") : t("Save")} close={close} run={run}>
       {vhost === null ? (
-        <Field label="Name" name="name" required />
+        <Field label={t("Name")} name="name" required />
       ) : (
         <p>
           <Text value={vhost.name} />
         </p>
       )}
-      <Field label="Description" name="description" value={vhost?.description} />
+      <Field label={t("Description")} name="description" value={vhost?.description} />
       <Choice
-        label="Default queue type"
+        label={t("Default queue type")}
         name="type"
         value={vhost?.defaultQueueType ?? "classic"}
-        choices={{ classic: "classic", quorum: "quorum", stream: "stream" }}
-        note="Used when a client declares a queue without a type."
+        choices={{ classic: t("classic"), quorum: t("quorum"), stream: t("stream") }}
+        note={t("Used when a client declares a queue without a type.")}
       />
       {live.isAdmin && (
         <div class="pairs">
           {Object.entries(LIMITS).map(([limit, label]) => (
-            <Field key={limit} label={label} name={limit} type="number" min={0} value={present(limit)} placeholder="no limit" />
+            <Field key={limit} label={label} name={limit} type="number" min={0} value={present(limit)} placeholder={t("no limit")} />
           ))}
         </div>
       )}
-      {vhost === null && <p class="faint">Users need permissions in the new virtual host before they can use it.</p>}
+      {vhost === null && <p class="faint">{t("Users need permissions in the new virtual host before they can use it.")}</p>}
     </Dialog>
   );
 }
@@ -167,23 +168,22 @@ function Delete({ vhost, onResult, close }: { vhost: Vhost; onResult: (what: str
   const [typed, setTyped] = useState("");
   return (
     <Dialog
-      title="Delete virtual host"
-      action="Delete"
+      title={t("Delete virtual host")}
+      action={t("Delete")}
       danger
       disabled={vhost.queues > 0 && typed !== vhost.name}
       close={close}
       run={async () => {
         await api.deleteVhost(vhost.name);
-        onResult(`The virtual host ${plainText(vhost.name)} was deleted.`);
+        onResult(t("The virtual host {name} was deleted.", { name: plainText(vhost.name) }));
       }}
     >
       <p>
-        <Text value={vhost.name} /> will be deleted with {pluralize(vhost.queues, "queue")} and all their messages,{" "}
-        {pluralize(vhost.exchanges, "exchange")}, its policies and permissions. Its connections will be closed.
+        {tx("{name} will be deleted with {queues} and all their messages, {exchanges}, its policies and permissions. Its connections will be closed.", { name: <Text value={vhost.name} />, queues: pluralize(vhost.queues, "queue"), exchanges: pluralize(vhost.exchanges, "exchange") })}
       </p>
       {vhost.queues > 0 && (
         <label>
-          <span>Type its name to confirm</span>
+          <span>{t("Type its name to confirm")}</span>
           <input name="sure" autocomplete="off" spellcheck={false} value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
         </label>
       )}

@@ -4,6 +4,7 @@ import { Dialog } from "./dialog";
 import { pluralize } from "./format";
 import { Choice, Field } from "./forms";
 import { link } from "./hash-router";
+import { t } from "./i18n";
 import { plainText } from "./text";
 
 interface DialogProps {
@@ -23,16 +24,16 @@ export function ZnodeActions({ znode, exists, onClosed }: { znode: Znode; exists
       {exists && (
         <div class="buttons">
           <button type="button" onClick={() => setOpen({ Form: EditZnode, znode })}>
-            Edit data…
+            {t("Edit data…")}
           </button>
           {znode.session === undefined && (
             <button type="button" onClick={() => setOpen({ Form: NewZnode, znode })}>
-              New child…
+              {t("New child…")}
             </button>
           )}
           {znode.path !== "/" && (
             <button type="button" class="danger" onClick={() => setOpen({ Form: DeleteZnode, znode })}>
-              Delete…
+              {t("Delete…")}
             </button>
           )}
         </div>
@@ -45,8 +46,8 @@ export function ZnodeActions({ znode, exists, onClosed }: { znode: Znode; exists
 function DataFields({ data, isBase64 }: { data: string; isBase64: boolean }) {
   return (
     <>
-      <Field label="Data" name="data" value={data} rows={12} />
-      <Choice label="Encoding of this field" name="encoding" value={isBase64 ? "base64" : "text"} choices={{ text: "Text", base64: "Base64" }} />
+      <Field label={t("Data")} name="data" value={data} rows={12} />
+      <Choice label={t("Encoding of this field")} name="encoding" value={isBase64 ? "base64" : "text"} choices={{ text: t("Text"), base64: "Base64" }} />
     </>
   );
 }
@@ -67,9 +68,9 @@ function EditZnode({ znode, close }: DialogProps) {
     await api.setZnode(znode, dataOf(fields));
   };
   return (
-    <Dialog title={"Edit " + plainText(znode.path)} action="Save" run={save} close={close}>
+    <Dialog title={t("Edit {path}", { path: plainText(znode.path) })} action={t("Save")} run={save} close={close}>
       <DataFields data={base64 ?? znode.text ?? ""} isBase64={base64 !== undefined} />
-      <p class="faint">Saves only if the znode is still at version {znode.version}.</p>
+      <p class="faint">{t("Saves only if the znode is still at version {version}.", { version: znode.version })}</p>
     </Dialog>
   );
 }
@@ -81,8 +82,8 @@ function NewZnode({ znode, close }: DialogProps) {
     location.hash = link("coordination", "znodes", path);
   };
   return (
-    <Dialog title={"New child of " + plainText(znode.path)} action="Create" run={create} close={close}>
-      <Field label="Name" name="name" required note="The znode is persistent, and its ACL is open to all." />
+    <Dialog title={t("New child of {path}", { path: plainText(znode.path) })} action={t("Create")} run={create} close={close}>
+      <Field label={t("Name")} name="name" required note={t("The znode is persistent, and its ACL is open to all.")} />
       <DataFields data="" isBase64={false} />
     </Dialog>
   );
@@ -95,10 +96,10 @@ function DeleteZnode({ znode, close }: DialogProps) {
     location.hash = link("coordination", "znodes", path.slice(0, path.lastIndexOf("/")));
   };
   return (
-    <Dialog title={`Delete ${plainText(path)}?`} action={children > 0 ? "Delete subtree" : "Delete"} danger run={remove} close={close}>
+    <Dialog title={t("Delete {path}?", { path: plainText(path) })} action={children > 0 ? t("Delete subtree") : t("Delete")} danger run={remove} close={close}>
       <p>
-        {children > 0 && `This also deletes its ${pluralize(children, "child", "children")} and all their descendants. `}
-        The deletion cannot be undone.
+        {children > 0 && t("This also deletes its {children} and all their descendants.", { children: pluralize(children, "child", "children") })}{" "}
+        {t("The deletion cannot be undone.")}
       </p>
     </Dialog>
   );

@@ -1,7 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
 import { link } from "./hash-router";
 import { api, ZNODE_PAGE_SIZE, type ZnodeSummary, type Znode } from "./api";
-import { ago, bytes, count, pluralize, dateTime, span } from "./format";
+import { ago, bytes, count, dateTime, pluralize, span } from "./format";
+import { t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { indented } from "./json";
 import { live } from "./live";
@@ -11,7 +12,7 @@ import { ZnodeActions } from "./znode-actions";
 
 const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
-const PERMISSIONS = ["read", "write", "create", "delete", "admin"];
+const PERMISSIONS = [t("read"), t("write"), t("create"), t("delete"), t("acl|admin")];
 
 /** Shows a znode with its data, and links to its ancestors and children. */
 export function Znodes({ path }: { path: string }) {
@@ -36,7 +37,7 @@ export function Znodes({ path }: { path: string }) {
         {znode !== null && live.canWrite && <ZnodeActions znode={znode} exists={!notFound} onClosed={() => setEpoch(epoch + 1)} />}
       </div>
       {notFound ? (
-        <p class="panel notice">This znode does not exist.</p>
+        <p class="panel notice">{t("This znode does not exist.")}</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
@@ -45,24 +46,24 @@ export function Znodes({ path }: { path: string }) {
             <Details znode={znode} />
             <Data znode={znode} />
             <h2>
-              Children<small>{count(znode.children)}</small>
+              {t("Children")}<small>{count(znode.children)}</small>
             </h2>
             {znode.items.length === 0 ? (
-              <p class="panel notice">{znode.children === 0 ? "None." : "No more children."}</p>
+              <p class="panel notice">{znode.children === 0 ? t("None.") : t("No more children.")}</p>
             ) : (
               <Children items={znode.items} />
             )}
             {(cursors.length > 1 || znode.items.length === ZNODE_PAGE_SIZE) && (
-              <nav class="pager" aria-label="Pagination">
+              <nav class="pager" aria-label={t("Pagination")}>
                 <button type="button" disabled={cursors.length === 1} onClick={() => setCursors(cursors.slice(0, -1))}>
-                  Previous
+                  {t("Previous")}
                 </button>
                 <button
                   type="button"
                   disabled={znode.items.length < ZNODE_PAGE_SIZE}
                   onClick={() => setCursors([...cursors, nameOf(znode.items.at(-1)?.path ?? "")])}
                 >
-                  Next
+                  {t("Next")}
                 </button>
               </nav>
             )}
@@ -81,8 +82,8 @@ function nameOf(path: string): string {
 function Breadcrumbs({ path }: { path: string }) {
   const names = path.split("/").filter((name) => name !== "");
   return (
-    <nav class="way" aria-label="Path">
-      <a href={link("coordination", "znodes")} aria-label="Root">
+    <nav class="way" aria-label={t("Path")}>
+      <a href={link("coordination", "znodes")} aria-label={t("Root")}>
         /
       </a>
       {names.map((name, at) => {
@@ -103,12 +104,12 @@ function Breadcrumbs({ path }: { path: string }) {
 function Details({ znode }: { znode: Znode }) {
   return (
     <dl class="panel details connection">
-      <Detail name="Data">{`${bytes(znode.bytes)}, version ${count(znode.version)}`}</Detail>
-      <Detail name="Created">{znode.createdMs === 0 ? "with the tree" : dateTime(znode.createdMs)}</Detail>
-      <Detail name="Modified">{znode.changedMs === 0 ? "never" : `${dateTime(znode.changedMs)}, ${ago(Date.now() - znode.changedMs)} ago`}</Detail>
+      <Detail name={t("Data")}>{t("{size}, version {count}", { size: bytes(znode.bytes), count: count(znode.version) })}</Detail>
+      <Detail name={t("Created")}>{znode.createdMs === 0 ? t("with the tree") : dateTime(znode.createdMs)}</Detail>
+      <Detail name={t("Modified")}>{znode.changedMs === 0 ? t("never") : t("{time}, {duration} ago", { time: dateTime(znode.changedMs), duration: ago(Date.now() - znode.changedMs) })}</Detail>
       <Detail name="czxid, mzxid">{`${znode.czxid}, ${znode.mzxid}`}</Detail>
-      <Detail name="Watched by">{pluralize(znode.watchers, "client")}</Detail>
-      <Detail name="Lifetime">
+      <Detail name={t("Watched by")}>{pluralize(znode.watchers, "client")}</Detail>
+      <Detail name={t("Lifetime")}>
         <Lifetime znode={znode} />
       </Detail>
       <Detail name="ACL">
@@ -133,21 +134,21 @@ function Detail({ name, children }: { name: string; children: preact.ComponentCh
 
 function describePermissions(permissions: number): string {
   const all = PERMISSIONS.filter((_, bit) => (permissions & (1 << bit)) !== 0);
-  return all.length === PERMISSIONS.length ? "all" : all.join(", ") || "none";
+  return all.length === PERMISSIONS.length ? t("all") : all.join(", ") || t("none");
 }
 
 function Lifetime({ znode }: { znode: ZnodeSummary }) {
   if (znode.session !== undefined) {
     return (
       <>
-        until session <a href={link("coordination", "sessions", znode.session)}>{znode.session}</a> ends
+        {tx("until session {link} ends", { link: <a href={link("coordination", "sessions", znode.session)}>{znode.session}</a> })}
       </>
     );
   }
   if (znode.container) {
-    return <>until its last child is deleted</>;
+    return <>{t("until its last child is deleted")}</>;
   }
-  return znode.ttlMs === undefined ? <>until it is deleted</> : <>{span(znode.ttlMs)} after its last change</>;
+  return znode.ttlMs === undefined ? <>{t("until it is deleted")}</> : <>{t("{duration} after its last change", { duration: span(znode.ttlMs) })}</>;
 }
 
 function Data({ znode }: { znode: Znode }) {
@@ -160,10 +161,10 @@ function Data({ znode }: { znode: Znode }) {
   return (
     <section class="panel data">
       <h2>
-        Data{znode.text === undefined && " in base64"}
+        {znode.text === undefined ? t("Data in base64") : t("Data")}
         {json !== null && (
           <button type="button" class="inline" aria-pressed={asStored} onClick={() => setAsStored(!asStored)}>
-            Raw
+            {t("Raw")}
           </button>
         )}
       </h2>
@@ -178,11 +179,11 @@ function Children({ items }: { items: ZnodeSummary[] }) {
       <table class="stacks" onKeyDown={onRowKeyDown}>
         <thead>
           <tr>
-            <th scope="col">Name</th>
-            <th scope="col">Ephemeral owner</th>
-            <th scope="col" class="number">Children</th>
-            <th scope="col" class="number">Data</th>
-            <th scope="col" class="number">Modified</th>
+            <th scope="col">{t("Name")}</th>
+            <th scope="col">{t("Ephemeral owner")}</th>
+            <th scope="col" class="number">{t("Children")}</th>
+            <th scope="col" class="number">{t("Data")}</th>
+            <th scope="col" class="number">{t("Modified")}</th>
           </tr>
         </thead>
         <tbody>
@@ -192,15 +193,15 @@ function Children({ items }: { items: ZnodeSummary[] }) {
                 <a data-row class="row" href={link("coordination", "znodes", each.path)}>
                   <Text value={nameOf(each.path)} />
                 </a>
-                {each.container && <span class="tag">container</span>}
+                {each.container && <span class="tag">{t("container")}</span>}
                 {each.ttlMs !== undefined && <span class="tag">TTL</span>}
               </th>
               <td class={each.session === undefined ? "nil" : ""}>
                 {each.session !== undefined && <a href={link("coordination", "sessions", each.session)}>{each.session}</a>}
               </td>
-              <td class={each.children === 0 ? "number nil" : "number"} data-label="children">{count(each.children)}</td>
-              <td class={each.bytes === 0 ? "number nil" : "number"} data-label="data">{bytes(each.bytes)}</td>
-              <td class="number" data-label="modified">{each.changedMs === 0 ? "–" : ago(Date.now() - each.changedMs) + " ago"}</td>
+              <td class={each.children === 0 ? "number nil" : "number"} data-label={t("children")}>{count(each.children)}</td>
+              <td class={each.bytes === 0 ? "number nil" : "number"} data-label={t("data")}>{bytes(each.bytes)}</td>
+              <td class="number" data-label={t("modified")}>{each.changedMs === 0 ? "–" : t("{duration} ago", { duration: ago(Date.now() - each.changedMs) })}</td>
             </tr>
           ))}
         </tbody>

@@ -1,5 +1,6 @@
 /** Sends requests to the admin API. Its OpenAPI description documents each field. */
 
+import { fromNode, t } from "../i18n";
 import type * as schema from "./schema";
 
 /** A page of a list. The numbers are present, because a `ListQuery` always selects a page. */
@@ -80,8 +81,8 @@ async function send(method: string, path: string, timeoutMs: number, body?: unkn
   });
   if (!response.ok) {
     const value = await jsonOf(response);
-    const allowed = value.allowed ? ` Allowed: ${value.allowed}.` : "";
-    throw new ApiError(response.status, value.message ? asSentence(value.message) + allowed : `The node returned HTTP ${response.status}.`);
+    const allowed = value.allowed ? " " + t("Allowed: {allowed}.", { allowed: fromNode(value.allowed) }) : "";
+    throw new ApiError(response.status, value.message ? fromNode(asSentence(value.message)) + allowed : t("The node returned HTTP {status}.", { status: response.status }));
   }
   return response;
 }

@@ -1,4 +1,5 @@
 /** Messaging connections, channels and consumers. */
+import { verbatim } from "../i18n";
 import { type Page, type ListQuery, call, name, listQuery } from "./call";
 import { vhostPath } from "./messaging";
 import type * as schema from "./schema";
@@ -8,7 +9,7 @@ export type Channel = schema.ChannelDetails;
 export type ConnectionDetails = schema.ConnectionDetails;
 export type Consumer = schema.Consumer;
 
-const CLOSE_REASON = "closed by an operator through the console";
+const CLOSE_REASON = verbatim("closed by an operator through the console");
 
 export const connectionsApi = {
   connections: (query: ListQuery) => call<Required<schema.ConnectionList>>("GET", "messaging/connections?" + listQuery(query)),

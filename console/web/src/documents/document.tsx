@@ -4,6 +4,7 @@ import type { DocumentVersion } from "../api/schema";
 import { Dialog } from "../dialog";
 import { dateTime } from "../format";
 import { link, linkBack } from "../hash-router";
+import { t, tx } from "../i18n";
 import { live } from "../live";
 import { Facts, ResourceHeading, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
@@ -17,7 +18,7 @@ import { HighlightedContent, syntaxOf } from "./highlight";
 import { authorOf, DocumentHistory } from "./history";
 
 const POLL_INTERVAL_MS = 2_000;
-const TABS = { "": "Content", history: "History", clients: "Clients" };
+const TABS = { "": t("Content"), history: t("History"), clients: t("Clients") };
 
 /** An open dialog. It keeps the revisions that the user saw, whatever later polls return. */
 interface Action {
@@ -42,18 +43,18 @@ export function DocumentPage({ id, tab }: { id: DocumentId; tab: string }) {
   };
   return (
     <>
-      <ResourceHeading name={`${id.group} / ${id.name}`} up={linkBack("documents")} upLabel="All documents">
-        {live.canWrite && main !== undefined && <button type="button" class="danger" onClick={() => open("delete", main)}>Delete…</button>}
+      <ResourceHeading name={`${id.group} / ${id.name}`} up={linkBack("documents")} upLabel={t("All documents")}>
+        {live.canWrite && main !== undefined && <button type="button" class="danger" onClick={() => open("delete", main)}>{t("Delete…")}</button>}
       </ResourceHeading>
       <Tabs titles={TABS} current={tab} href={(each) => link("documents", id.group, id.name, each)} />
       {tab === "clients" ? (
         <DocumentClients id={id} />
       ) : notFound || problem !== "" ? (
-        <p class="panel notice">{problem || "This document does not exist."}</p>
+        <p class="panel notice">{problem || t("This document does not exist.")}</p>
       ) : versions === null ? null : tab === "history" ? (
         <DocumentHistory key={versions[0]?.revision} versions={versions} rollBack={(to) => open("rollback", to)} />
       ) : current.length === 0 ? (
-        <p class="panel notice">This document was deleted. You can restore it from its history.</p>
+        <p class="panel notice">{t("This document was deleted. You can restore it from its history.")}</p>
       ) : (
         [...current.filter((each) => each !== main), ...(main ? [main] : [])].map((each) => <CurrentVersion key={each.revision} version={each} mainRevision={mainRevision} open={open} />)
       )}
@@ -72,32 +73,32 @@ function CurrentVersion({ version, mainRevision, open }: { version: DocumentVers
   return (
     <section class="document-version">
       <div class="title">
-        <h2>{gray ? <>Gray version <Text value={gray.name} /></> : "Main version"}</h2>
+        <h2>{gray ? <>{tx("Gray version {name}", { name: <Text value={gray.name} /> })}</> : t("Main version")}</h2>
         {full !== null && (
           <div class="buttons">
-            <button type="button" onClick={() => saveFile(version.name, new Blob([original], { type: "application/octet-stream" }))}>Download</button>
-            <button type="button" disabled={isEncrypted} onClick={() => open("gray", full)}>{gray ? "Change…" : "Gray release…"}</button>
-            {gray && <button type="button" onClick={() => open("end", full)}>End…</button>}
-            {gray && <button type="button" class="primary" onClick={() => open("promote", full)}>Promote…</button>}
-            {!gray && <button type="button" class="primary" disabled={isEncrypted} onClick={() => open("edit", full)}>Edit…</button>}
+            <button type="button" onClick={() => saveFile(version.name, new Blob([original], { type: "application/octet-stream" }))}>{t("Download")}</button>
+            <button type="button" disabled={isEncrypted} onClick={() => open("gray", full)}>{gray ? t("Change…") : t("Gray release…")}</button>
+            {gray && <button type="button" onClick={() => open("end", full)}>{t("End…")}</button>}
+            {gray && <button type="button" class="primary" onClick={() => open("promote", full)}>{t("Promote…")}</button>}
+            {!gray && <button type="button" class="primary" disabled={isEncrypted} onClick={() => open("edit", full)}>{t("Edit…")}</button>}
           </div>
         )}
       </div>
       <Facts
         values={{
-          Revision: version.revision,
-          Published: <>{dateTime(version.timeMs)}<small class="below"><Text value={authorOf(version)} /></small></>,
-          Format: <Text value={[version.type, full && ending, hasMark && "byte order mark", isEncrypted && "encrypted by its client"].filter(Boolean).join(", ")} />,
-          Addresses: optional(gray?.addresses.join(", ")),
-          Labels: optional(formatLabels(gray?.labels ?? {})),
-          Description: !gray && optional(version.description),
-          Application: !gray && optional(version.application),
-          Tags: !gray && optional(version.tags),
+          [t("Revision")]: version.revision,
+          [t("time|Published")]: <>{dateTime(version.timeMs)}<small class="below"><Text value={authorOf(version)} /></small></>,
+          [t("Format")]: <Text value={[version.type, full && (ending === "mixed" ? t("mixed") : ending), hasMark && t("byte order mark"), isEncrypted && t("encrypted by its client")].filter(Boolean).join(", ")} />,
+          [t("Addresses")]: optional(gray?.addresses.join(", ")),
+          [t("Labels")]: optional(formatLabels(gray?.labels ?? {})),
+          [t("Description")]: !gray && optional(version.description),
+          [t("Application")]: !gray && optional(version.application),
+          [t("Tags")]: !gray && optional(version.tags),
           MD5: full !== null && <code>{full.md5}</code>,
         }}
       />
       {full === null ? (
-        <p class="panel notice">{live.canWrite ? problem || "Loading…" : "Contents can hold passwords, so only operators see them."}</p>
+        <p class="panel notice">{live.canWrite ? problem || t("Loading…") : t("Contents can hold passwords, so only operators see them.")}</p>
       ) : gray ? (
         <VersionDiff to={version} from={mainRevision} />
       ) : (
@@ -115,28 +116,28 @@ function ActionDialog({ kind, version, mainRevision, close }: Action & { close: 
       return <DocumentEditor base={version} isGray={kind === "gray"} close={close} />;
     case "promote":
       return (
-        <Dialog title={"Promote gray version " + grayName} action="Promote" wide close={close} run={() => documentApi.promote(version, mainRevision)}>
-          <p>It replaces the main version, whose clients get these changes.</p>
+        <Dialog title={t("Promote gray version {grayName}", { grayName })} action={t("Promote")} wide close={close} run={() => documentApi.promote(version, mainRevision)}>
+          <p>{t("It replaces the main version, whose clients get these changes.")}</p>
           <VersionDiff to={version} from={mainRevision} />
         </Dialog>
       );
     case "rollback":
       return (
-        <Dialog title={"Roll back to revision " + version.revision} action="Roll back" danger wide close={close} run={() => documentApi.rollBack(version, mainRevision)}>
-          <p>The main version gets these changes as a new revision, so this can be undone. Gray versions stay.</p>
+        <Dialog title={t("Roll back to revision {revision}", { revision: version.revision })} action={t("Roll back")} danger wide close={close} run={() => documentApi.rollBack(version, mainRevision)}>
+          <p>{t("The main version gets these changes as a new revision, so this can be undone. Gray versions stay.")}</p>
           <VersionDiff to={version} from={mainRevision} />
         </Dialog>
       );
     case "end":
       return (
-        <Dialog title={"End gray version " + grayName} action="End" danger close={close} run={() => documentApi.endGray(version)}>
-          <p>{mainRevision === 0 ? "There is no main version, so its clients lose the document." : "Its clients return to the main version."}</p>
+        <Dialog title={t("End gray version {grayName}", { grayName })} action={t("End")} danger close={close} run={() => documentApi.endGray(version)}>
+          <p>{mainRevision === 0 ? t("There is no main version, so its clients lose the document.") : t("Its clients return to the main version.")}</p>
         </Dialog>
       );
     case "delete":
       return (
-        <Dialog title={"Delete " + plainText(version.name)} action="Delete" danger close={close} run={() => documentApi.remove(version, mainRevision)}>
-          <p>Clients lose the document and its gray versions. You can restore it while its history is retained.</p>
+        <Dialog title={t("Delete {name}", { name: plainText(version.name) })} action={t("Delete")} danger close={close} run={() => documentApi.remove(version, mainRevision)}>
+          <p>{t("Clients lose the document and its gray versions. You can restore it while its history is retained.")}</p>
         </Dialog>
       );
   }

@@ -4,6 +4,7 @@ import type { DocumentDraft, DocumentPreview, DocumentVersion, GrayRule } from "
 import { Dialog, errorMessage, InputError } from "../dialog";
 import { Field, textOf } from "../forms";
 import { link } from "../hash-router";
+import { t, verbatim } from "../i18n";
 import { Text, plainText } from "../text";
 import { DiffView } from "./diff";
 import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
@@ -26,7 +27,7 @@ function parseLabels(text: string): GrayRule["labels"] {
   const pairs = text.split(",").filter((each) => each.trim() !== "").map((each) => each.split(/=(.*)/, 2).map((part) => part.trim()));
   const labels = Object.fromEntries(pairs);
   if (pairs.some((pair) => pair.length < 2) || Object.keys(labels).length < pairs.length) {
-    throw new InputError("Write labels as key=value, separated by commas, and each key once.");
+    throw new InputError(t("Write labels as key=value, separated by commas, and each key once."));
   }
   return labels;
 }
@@ -68,7 +69,7 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     if (reviewed?.request !== request) {
       const preview = await documentApi.preview(id, draft);
       if (isNew && preview.revision !== 0) {
-        throw new InputError(`A ${isGray ? "gray version" : "document"} with this name already exists.`);
+        throw new InputError(isGray ? t("A gray version with this name already exists.") : t("A document with this name already exists."));
       }
       setReviewed({ ...preview, request });
       return false;
@@ -91,8 +92,8 @@ export function DocumentEditor({ base, isGray, close }: Props) {
   const problem = reviewed?.problem;
   return (
     <Dialog
-      title={base === null ? "New document" : (isGray ? "Gray release of " : "Edit ") + plainText(base.name)}
-      action={reviewed === null ? "Review" : "Publish"}
+      title={base === null ? t("New document") : isGray ? t("Gray release of {name}", { name: plainText(base.name) }) : t("Edit {name}", { name: plainText(base.name) })}
+      action={reviewed === null ? t("Review") : t("Publish")}
       disabled={problem !== undefined && !acceptsError}
       ignoresEscape
       wide
@@ -106,18 +107,18 @@ export function DocumentEditor({ base, isGray, close }: Props) {
         <ContentEditor value={editable} syntax={syntax} errorLine={problem?.line ?? 0} onChange={edit} />
         <div class="stack document-review" aria-live="polite">
           {reviewed === null ? (
-            <p class="panel notice">Review checks the syntax and shows what will change. Clients get nothing until you publish.</p>
+            <p class="panel notice">{t("Review checks the syntax and shows what will change. Clients get nothing until you publish.")}</p>
           ) : (
             <>
               {base !== null && reviewed.diff.from !== base.revision && (
-                <p class="banner warn">The document was changed while you edited it. Publishing replaces that change, as the diff shows.</p>
+                <p class="banner warn">{t("The document was changed while you edited it. Publishing replaces that change, as the diff shows.")}</p>
               )}
               {problem === undefined ? (
-                <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? `Valid ${reviewed.syntax}` : "This type has no syntax check."}</p>
+                <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? t("Valid {syntax}", { syntax: reviewed.syntax }) : t("This type has no syntax check.")}</p>
               ) : (
                 <>
-                  <p class="banner bad"><Text value={(problem.line > 0 ? `Line ${problem.line}: ` : "") + problem.message} /></p>
-                  <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> Publish despite this error</label>
+                  <p class="banner bad"><Text value={problem.line > 0 ? t("Line {line}: {message}", { line: problem.line, message: problem.message }) : problem.message} /></p>
+                  <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> {t("Publish despite this error")}</label>
                 </>
               )}
               <DiffView diff={reviewed.diff} />
@@ -132,12 +133,12 @@ export function DocumentEditor({ base, isGray, close }: Props) {
 function MetadataFields({ base }: Pick<Props, "base">) {
   return (
     <>
-      {base === null && <Field label="Name (data ID)" name="document" required placeholder="orders.yaml" />}
-      {base === null && <Field label="Group" name="group" value="DEFAULT_GROUP" required />}
-      <Field label="Description" name="description" value={base?.description} />
-      <Field label="Type" name="type" value={base?.type} suggestions={TYPES} placeholder="by the extension" />
-      <Field label="Application" name="application" value={base?.application} />
-      <Field label="Tags" name="tags" value={base?.tags} />
+      {base === null && <Field label={t("Name (data ID)")} name="document" required placeholder={verbatim("orders.yaml")} />}
+      {base === null && <Field label={t("Group")} name="group" value="DEFAULT_GROUP" required />}
+      <Field label={t("Description")} name="description" value={base?.description} />
+      <Field label={t("Type")} name="type" value={base?.type} suggestions={TYPES} placeholder={t("by the extension")} />
+      <Field label={t("Application")} name="application" value={base?.application} />
+      <Field label={t("Tags")} name="tags" value={base?.tags} />
     </>
   );
 }
@@ -145,9 +146,9 @@ function MetadataFields({ base }: Pick<Props, "base">) {
 function RuleFields({ rule }: { rule: GrayRule | undefined }) {
   return (
     <>
-      <Field label="For clients with one of these addresses" name="addresses" value={rule?.addresses.join(", ")} placeholder="any address" />
-      <Field label="and with all of these labels" name="labels" value={formatLabels(rule?.labels ?? {})} placeholder="key=value, key=value" />
-      {rule === undefined && <Field label="Name of the gray version" name="gray" value="beta" required />}
+      <Field label={t("For clients with one of these addresses")} name="addresses" value={rule?.addresses.join(", ")} placeholder={t("any address")} />
+      <Field label={t("and with all of these labels")} name="labels" value={formatLabels(rule?.labels ?? {})} placeholder={verbatim("key=value, key=value")} />
+      {rule === undefined && <Field label={t("Name of the gray version")} name="gray" value="beta" required />}
     </>
   );
 }
@@ -187,7 +188,7 @@ function ContentEditor({ value, syntax, errorLine, onChange }: { value: Editable
           <textarea
             ref={area}
             name="content"
-            aria-label="Content"
+            aria-label={t("Content")}
             required
             spellcheck={false}
             value={value.text}
@@ -197,11 +198,11 @@ function ContentEditor({ value, syntax, errorLine, onChange }: { value: Editable
         </div>
       </div>
       <div class="document-encoding">
-        <select name="ending" aria-label="Line endings" value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>
-          {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each}</option>)}
+        <select name="ending" aria-label={t("Line endings")} value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>
+          {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each === "mixed" ? t("mixed") : each}</option>)}
         </select>
-        <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> Byte order mark</label>
-        <button type="button" onClick={() => picker.current!.click()}>Load a file…</button>
+        <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> {t("Byte order mark")}</label>
+        <button type="button" onClick={() => picker.current!.click()}>{t("Load a file…")}</button>
         <input ref={picker} type="file" name="file" hidden onChange={(event) => load(event.currentTarget)} />
       </div>
       {problem !== "" && <p class="bad" role="alert">{problem}</p>}

@@ -1,6 +1,7 @@
 /** Preserves what a text area loses: it turns every line ending into LF. */
 
 import { InputError } from "../dialog";
+import { t } from "../i18n";
 
 const BYTE_ORDER_MARK = "\uFEFF";
 const ENDINGS = { LF: "\n", CRLF: "\r\n", CR: "\r" };
@@ -23,20 +24,20 @@ export function toEditable(original: string): EditableText {
 
 export function toContent({ original, text, ending, hasMark }: EditableText): string {
   if (ending === "mixed" && text !== toEditable(original).text) {
-    throw new InputError("This content has mixed line endings, which the editor cannot keep. Choose one kind, or load a file.");
+    throw new InputError(t("This content has mixed line endings, which the editor cannot keep. Choose one kind, or load a file."));
   }
   return (hasMark ? BYTE_ORDER_MARK : "") + (ending === "mixed" ? original.replace(/^\uFEFF/, "") : text.replaceAll("\n", ENDINGS[ending]));
 }
 
 export async function readUtf8(file: File): Promise<string> {
   if (file.size > MAX_CONTENT_BYTES) {
-    throw new InputError("The file exceeds the limit of 1 MiB.");
+    throw new InputError(t("The file exceeds the limit of 1 MiB."));
   }
   const bytes = await file.arrayBuffer();
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     const line = new TextDecoder().decode(bytes).split("\uFFFD", 1).join().split("\n").length;
-    throw new InputError(`The file is not UTF-8: line ${line} is in another encoding, such as GBK or UTF-16. Save it as UTF-8.`);
+    throw new InputError(t("The file is not UTF-8: line {line} is in another encoding, such as GBK or UTF-16. Save it as UTF-8.", { line }));
   }
 }

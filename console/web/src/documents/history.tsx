@@ -2,15 +2,17 @@ import { useState } from "preact/hooks";
 import type { DocumentVersion } from "../api/schema";
 import { type Column, DataTable } from "../data-table";
 import { dateTime } from "../format";
+import { t, tx } from "../i18n";
 import { live } from "../live";
 import { pageOf, useListControls } from "../paging";
 import { Text } from "../text";
 import { VersionDiff } from "./diff";
 
-const CHANGES = { CREATE: "created", UPDATE: "updated", REMOVE: "deleted", ROLLBACK: "rolled back", PROMOTE: "promoted" };
+const CHANGES = { CREATE: t("created"), UPDATE: t("updated"), REMOVE: t("deleted"), ROLLBACK: t("rolled back"), PROMOTE: t("promoted") };
 
 export function authorOf({ user, source }: DocumentVersion): string {
-  return `by ${user || "anonymous"}${source && " from " + source}`;
+  const name = user || t("anonymous");
+  return source ? t("by {name} from {source}", { name, source }) : t("by {name}", { name });
 }
 
 /** @param versions newest first; at least one */
@@ -20,18 +22,18 @@ export function DocumentHistory({ versions, rollBack }: { versions: DocumentVers
   const selected = versions.find((each) => each.revision === chosen) ?? versions[0]!;
   const columns: Column<DocumentVersion>[] = [
     {
-      title: "Version",
+      title: t("Version"),
       kind: "name",
       cell: (each) => (
         <>
-          <button data-row type="button" class="row" aria-current={each === selected} onClick={() => setChosen(each.revision)}>Revision {each.revision}</button>
-          {each.current && <span class="tag accent">current</span>}
-          {each.gray && <span class="tag warn">gray: <Text value={each.gray.name} /></span>}
+          <button data-row type="button" class="row" aria-current={each === selected} onClick={() => setChosen(each.revision)}>{t("Revision {revision}", { revision: each.revision })}</button>
+          {each.current && <span class="tag accent">{t("current")}</span>}
+          {each.gray && <span class="tag warn">{tx("gray: {name}", { name: <Text value={each.gray.name} /> })}</span>}
           <small class="below">{dateTime(each.timeMs)} <Text value={authorOf(each)} /></small>
         </>
       ),
     },
-    { title: "Change", cell: (each) => CHANGES[each.operation] },
+    { title: t("Change"), cell: (each) => CHANGES[each.operation] },
   ];
   return (
     <div class="whole halves versions">
@@ -39,8 +41,8 @@ export function DocumentHistory({ versions, rollBack }: { versions: DocumentVers
       {live.canWrite && (
         <div>
           <div class="title">
-            <p>Changes of revision {selected.revision}</p>
-            {!selected.current && <button type="button" onClick={() => rollBack(selected)}>{selected.operation === "REMOVE" ? "Restore this content…" : "Roll back to this…"}</button>}
+            <p>{t("Changes of revision {revision}", { revision: selected.revision })}</p>
+            {!selected.current && <button type="button" onClick={() => rollBack(selected)}>{selected.operation === "REMOVE" ? t("Restore this content…") : t("Roll back to this…")}</button>}
           </div>
           <VersionDiff to={selected} />
         </div>

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { MapEdge } from "../api";
-import { count, figure } from "../format";
+import { count, figure, rateOf } from "../format";
+import { clauses, fromNode, language, t } from "../i18n";
 import { plainText, Text } from "../text";
 import { KIND_NAMES, edgeId, nameOf, type Box, type Graph } from "./graph";
 import { BOX_WIDTH, layOut, type Line } from "./layout";
@@ -8,15 +9,15 @@ import { BOX_WIDTH, layOut, type Line } from "./layout";
 /** A wider diagram scrolls instead of shrinking further. */
 const MIN_SCALE = 0.7;
 
-const compact = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 1 });
+const compact = new Intl.NumberFormat(language, { notation: "compact", maximumFractionDigits: 1 });
 
 export const EDGE_NAMES: Record<MapEdge["kind"], string> = {
-  REQUEST: "requests",
-  WRITE: "writes",
-  READ: "reads",
-  TRANSACTION: "transaction",
-  BINDING: "binding",
-  DEAD_LETTER: "dead letters",
+  REQUEST: t("requests"),
+  WRITE: t("writes"),
+  READ: t("reads"),
+  TRANSACTION: t("transaction"),
+  BINDING: t("binding"),
+  DEAD_LETTER: t("dead letters"),
 };
 
 interface Props {
@@ -29,7 +30,7 @@ export function Diagram({ graph, focus, onFocus }: Props) {
   const [hovered, setHovered] = useState("");
   const { boxes, lines, width, height } = layOut(graph.edges);
   return (
-    <svg class="map" role="group" aria-label="Service map" viewBox={`0 0 ${width} ${height}`} style={{ maxWidth: width + "px", minWidth: width * MIN_SCALE + "px" }}>
+    <svg class="map" role="group" aria-label={t("Service map")} viewBox={`0 0 ${width} ${height}`} style={{ maxWidth: width + "px", minWidth: width * MIN_SCALE + "px" }}>
       <marker id="map-arrow" markerUnits="userSpaceOnUse" markerWidth="8" markerHeight="8" refX="7" refY="4" orient="auto-start-reverse">
         <path d="M0 0.5L8 4L0 7.5z" />
       </marker>
@@ -72,22 +73,23 @@ function subtitle({ kind, members, instances, up = 0, backlog = 0 }: Box): strin
     return nameOf(members[0]!) + ", …";
   }
   if (instances !== undefined) {
-    return instances === 0 ? "not registered" : `service · ${count(up)} of ${count(instances)} up`;
+    return instances === 0 ? t("not registered") : t("service · {count} of {total} up", { count: count(up), total: count(instances) });
   }
-  return KIND_NAMES[kind] + (backlog > 0 ? ` · ${compact.format(backlog)} ready` : "");
+  return backlog > 0 ? t("{kind} · {count} ready", { kind: KIND_NAMES[kind], count: compact.format(backlog) }) : KIND_NAMES[kind];
 }
 
 function perSecond(rate: number): string {
-  return (rate < 1_000 ? figure(rate) : compact.format(rate)) + "/s";
+  return rateOf(rate < 1_000 ? figure(rate) : compact.format(rate));
 }
 
 function Arrow({ line: { edge, path, label, reversed }, dimmed }: { line: Line; dimmed: boolean }) {
   const { kind, rate, errorRate = 0, lag = 0, matchedBy } = edge;
   const state = errorRate > 0 ? "failing" : rate ? "active" : "idle";
+  const criteria = new Intl.ListFormat(language).format(matchedBy.map((each) => fromNode(each.toLowerCase())));
   const marker = { [reversed ? "marker-start" : "marker-end"]: "url(#map-arrow)" };
   return (
     <g class={`arrow ${state}${dimmed ? " dimmed" : ""}`} data-kind={kind}>
-      <title>{EDGE_NAMES[kind] + (matchedBy.length > 0 ? ", matched by " + matchedBy.join(" and ").toLowerCase() : "")}</title>
+      <title>{clauses(EDGE_NAMES[kind], matchedBy.length > 0 && t("matched by {criteria}", { criteria }))}</title>
       <path d={path} stroke-width={1.2 + Math.min(2, Math.log10(1 + (rate ?? 0)) / 2)} {...marker} />
       <text x={label.x} y={label.y - 5}>
         {rate === undefined ? EDGE_NAMES[kind] : perSecond(rate)}
@@ -95,7 +97,7 @@ function Arrow({ line: { edge, path, label, reversed }, dimmed }: { line: Line; 
       </text>
       {(errorRate > 0 || lag > 0) && (
         <text class="problem" x={label.x} y={label.y + 13}>
-          {errorRate > 0 ? perSecond(errorRate) + " fail" : "lag " + compact.format(lag)}
+          {errorRate > 0 ? t("{errorRate} fail", { errorRate: perSecond(errorRate) }) : t("lag {count}", { count: compact.format(lag) })}
         </text>
       )}
     </g>

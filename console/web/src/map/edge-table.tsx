@@ -1,5 +1,6 @@
 import type { MapEdge, MapVertex } from "../api";
 import { count, figure } from "../format";
+import { clauses, fromNode, t } from "../i18n";
 import { Pager, SortableHeading, pageOf, useListControls } from "../paging";
 import { Text } from "../text";
 import { EDGE_NAMES } from "./diagram";
@@ -19,19 +20,19 @@ export function EdgeTable({ vertices, edges }: { vertices: MapVertex[]; edges: M
   return (
     <>
       <h2>
-        Edges<small>{count(edges.length)}</small>
+        {t("Edges")}<small>{count(edges.length)}</small>
       </h2>
       <div class="panel scroll">
         <table class="stacks map-edges">
           <thead>
             <tr>
-              <SortableHeading list={list} by="from">From</SortableHeading>
-              <SortableHeading list={list} by="to">To</SortableHeading>
-              <th scope="col">Traffic</th>
-              <th scope="col">Matched by</th>
-              <SortableHeading list={list} by="rate" number>Per second</SortableHeading>
-              <SortableHeading list={list} by="errors" number>Errors/s</SortableHeading>
-              <SortableHeading list={list} by="lag" number>Lag</SortableHeading>
+              <SortableHeading list={list} by="from">{t("From")}</SortableHeading>
+              <SortableHeading list={list} by="to">{t("To")}</SortableHeading>
+              <th scope="col">{t("Traffic")}</th>
+              <th scope="col">{t("Matched by")}</th>
+              <SortableHeading list={list} by="rate" number>{t("Per second")}</SortableHeading>
+              <SortableHeading list={list} by="errors" number>{t("Errors/s")}</SortableHeading>
+              <SortableHeading list={list} by="lag" number>{t("Lag")}</SortableHeading>
             </tr>
           </thead>
           <tbody>
@@ -40,10 +41,10 @@ export function EdgeTable({ vertices, edges }: { vertices: MapVertex[]; edges: M
                 <VertexCell vertex={byId.get(each.from)!} />
                 <VertexCell vertex={byId.get(each.to)!} />
                 <td>{EDGE_NAMES[each.kind]}</td>
-                <td>{each.matchedBy.join(", ").toLowerCase()}</td>
-                <td class="number" data-label="per second">{each.rate === undefined ? "–" : figure(each.rate)}</td>
-                <td class="number bad" data-label="errors/s">{each.errorRate ? figure(each.errorRate) : null}</td>
-                <td class={each.lag ? "number warn" : "number"} data-label="lag">{each.lag === undefined ? null : count(each.lag)}</td>
+                <td>{clauses(...each.matchedBy.map((by) => fromNode(by.toLowerCase())))}</td>
+                <td class="number" data-label={t("per second")}>{each.rate === undefined ? "–" : figure(each.rate)}</td>
+                <td class="number bad" data-label={t("errors/s")}>{each.errorRate ? figure(each.errorRate) : null}</td>
+                <td class={each.lag ? "number warn" : "number"} data-label={t("lag")}>{each.lag === undefined ? null : count(each.lag)}</td>
               </tr>
             ))}
           </tbody>

@@ -2,19 +2,31 @@
 import type { MapEdge, MapVertex } from "../api";
 import { pluralize } from "../format";
 import { link, linkWithParams } from "../hash-router";
+import { t } from "../i18n";
 
 /** The number of like vertices from which they are drawn as one. */
 const MIN_STACK = 4;
 
 export const KIND_NAMES: Record<MapVertex["kind"], string> = {
-  ROUTE: "route",
-  SERVICE: "service",
-  QUEUE: "queue",
-  EXCHANGE: "exchange",
-  TOPIC: "topic",
-  CONSUMER_GROUP: "consumer group",
-  CLIENT: "unmatched client",
-  EXTERNAL: "other target",
+  ROUTE: t("route"),
+  SERVICE: t("service"),
+  QUEUE: t("queue"),
+  EXCHANGE: t("exchange"),
+  TOPIC: t("topic"),
+  CONSUMER_GROUP: t("consumer group"),
+  CLIENT: t("unmatched client"),
+  EXTERNAL: t("other target"),
+};
+
+const STACK_NAMES: Record<MapVertex["kind"], (n: number) => string> = {
+  ROUTE: (n) => pluralize(n, "route"),
+  SERVICE: (n) => pluralize(n, "service"),
+  QUEUE: (n) => pluralize(n, "queue"),
+  EXCHANGE: (n) => pluralize(n, "exchange"),
+  TOPIC: (n) => pluralize(n, "topic"),
+  CONSUMER_GROUP: (n) => pluralize(n, "consumer group"),
+  CLIENT: (n) => pluralize(n, "unmatched client"),
+  EXTERNAL: (n) => pluralize(n, "other target"),
 };
 
 /** One vertex, or a stack of several. */
@@ -28,7 +40,7 @@ export interface Graph {
 }
 
 export function nameOf(vertex: MapVertex): string {
-  return vertex.name || "unnamed";
+  return vertex.name || t("unnamed");
 }
 
 export function edgeId({ from, to, kind }: MapEdge): string {
@@ -94,7 +106,7 @@ export function stacked(vertices: MapVertex[], edges: MapEdge[]): Graph {
 
 function stackOf(members: MapVertex[]): Box {
   const { id, kind } = members[0]!;
-  return { id, kind, name: pluralize(members.length, KIND_NAMES[kind]), detail: "", members };
+  return { id, kind, name: STACK_NAMES[kind](members.length), detail: "", members };
 }
 
 function merge(a: MapEdge, b: MapEdge): MapEdge {

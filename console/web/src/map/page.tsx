@@ -1,6 +1,7 @@
 import { api, type MapEdge, type MapVertex } from "../api";
 import { count, pluralize } from "../format";
 import { link, linkWithParams, setViewParams, useHashLocation } from "../hash-router";
+import { clauses, t, tx } from "../i18n";
 import { live } from "../live";
 import { usePolled } from "../polling";
 import { TrafficWarnings } from "../protocols";
@@ -21,13 +22,13 @@ export function ServiceMap() {
   return (
     <>
       <div class="title">
-        <h1>Service map</h1>
+        <h1>{t("Service map")}</h1>
         {map !== null && (
           <p>
-            {pluralize(map.vertices.filter((each) => each.kind === "SERVICE").length, "service")}, {pluralize(map.edges.length, "edge")}
+            {clauses(pluralize(map.vertices.filter((each) => each.kind === "SERVICE").length, "service"), pluralize(map.edges.length, "edge"))}
           </p>
         )}
-        <Search label="Find a service, queue or topic" value={search} onInput={(find) => setViewParams({ find, focus: "", "e-page": "" }, false)} />
+        <Search label={t("Find a service, queue or topic")} value={search} onInput={(find) => setViewParams({ find, focus: "", "e-page": "" }, false)} />
       </div>
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
@@ -35,12 +36,12 @@ export function ServiceMap() {
         map !== null && (
           <>
             <TrafficWarnings warnings={map.warnings} />
-            {map.omitted > 0 && <p class="banner warn">{count(map.omitted)} quieter edges and services are omitted. Search to see them.</p>}
+            {map.omitted > 0 && <p class="banner warn">{t("{count} quieter edges and services are omitted. Search to see them.", { count: count(map.omitted) })}</p>}
             {map.edges.length > 0 ? (
               <Traffic vertices={map.vertices} edges={map.edges} />
             ) : (
               <p class="panel notice">
-                {search === "" ? "No traffic yet. Routes, queues, topics and transactions appear here as soon as clients use them." : "No edge matches the search."}
+                {search === "" ? t("No traffic yet. Routes, queues, topics and transactions appear here as soon as clients use them.") : t("No edge matches the search.")}
               </p>
             )}
             <UnconnectedServices vertices={map.vertices} edges={map.edges} />
@@ -63,9 +64,9 @@ export function ServiceTraffic({ service }: { service: string }) {
   return (
     <section>
       <h2>
-        Traffic
+        {t("Traffic")}
         <small>
-          <a href={onMap(id)}>all its paths on the map</a>
+          <a href={onMap(id)}>{t("all its paths on the map")}</a>
         </small>
       </h2>
       <TrafficWarnings warnings={map.warnings} />
@@ -97,27 +98,24 @@ function Traffic({ vertices, edges }: Props) {
       <section class="panel">
         <div class="map-bar">
           {focus === undefined ? (
-            <span class="faint">Select a box to see only its paths.</span>
+            <span class="faint">{t("Select a box to see only its paths.")}</span>
           ) : (
             <span>
-              Paths through{" "}
-              <strong>
-                <Text value={nameOf(focus)} />
-              </strong>{" "}
-              {details !== undefined && <a href={details}>Details</a>}{" "}
+              {tx("Paths through {name}", { name: <strong><Text value={nameOf(focus)} /></strong> })}{" "}
+              {details !== undefined && <a href={details}>{t("Details")}</a>}{" "}
               <button type="button" onClick={() => setFocus("")}>
-                Show all
+                {t("Show all")}
               </button>
             </span>
           )}
           {drawn.length > MAX_DRAWN_EDGES && (
             <span class="tag warn">
-              {MAX_DRAWN_EDGES} of {count(drawn.length)} edges drawn, by errors, lag and rate
+              {t("{max} of {count} edges drawn, by errors, lag and rate", { max: MAX_DRAWN_EDGES, count: count(drawn.length) })}
             </span>
           )}
-          <small class="key">requests and messages</small>
-          <small class="key" data-kind="TRANSACTION">transaction branches</small>
-          {drawn.some((edge) => edge.matchedBy.includes("ADDRESS")) && <small>* matched by address</small>}
+          <small class="key">{t("requests and messages")}</small>
+          <small class="key" data-kind="TRANSACTION">{t("transaction branches")}</small>
+          {drawn.some((edge) => edge.matchedBy.includes("ADDRESS")) && <small>{t("* matched by address")}</small>}
         </div>
         <div class="scroll">
           <Diagram graph={{ boxes: graph.boxes, edges: drawn.slice(0, MAX_DRAWN_EDGES) }} focus={focus?.id ?? ""} onFocus={setFocus} />
@@ -137,7 +135,7 @@ function UnconnectedServices({ vertices, edges }: Props) {
   return (
     <>
       <h2>
-        Services without edges<small>{count(services.length)}</small>
+        {t("Services without edges")}<small>{count(services.length)}</small>
       </h2>
       <p class="panel map-services">
         {services.slice(0, MAX_UNCONNECTED).map((each) => (
@@ -145,7 +143,7 @@ function UnconnectedServices({ vertices, edges }: Props) {
             <Text value={each.name} />
           </a>
         ))}
-        {services.length > MAX_UNCONNECTED && <a href={link("registry")}>and {count(services.length - MAX_UNCONNECTED)} more</a>}
+        {services.length > MAX_UNCONNECTED && <a href={link("registry")}>{t("and {count} more", { count: count(services.length - MAX_UNCONNECTED) })}</a>}
       </p>
     </>
   );

@@ -1,14 +1,15 @@
 import { jmsApi } from "../api/mqtt-jms";
 import type { DurableSubscription, ScheduledMessage } from "../api/schema";
 import { PolledList, RowLink } from "../data-table";
-import { bytes, count, dateTime } from "../format";
+import { bytes, count, dateTime, pluralize } from "../format";
 import { link } from "../hash-router";
+import { t, tx } from "../i18n";
 import { Text } from "../text";
 import { CursorList, PayloadStart, ProtocolPage, type Tab, useDeletion } from "./parts";
 
 const TABS: [Tab, Tab] = [
-  { name: "subscriptions", title: "Durable subscriptions", List: Subscriptions },
-  { name: "scheduled", title: "Scheduled messages", List: ScheduledMessages },
+  { name: "subscriptions", title: t("Durable subscriptions"), List: Subscriptions },
+  { name: "scheduled", title: t("Scheduled messages"), List: ScheduledMessages },
 ];
 
 export function Jms({ names }: { names: string[] }) {
@@ -17,28 +18,35 @@ export function Jms({ names }: { names: string[] }) {
 
 function Subscriptions({ vhost }: { vhost: string }) {
   const { actions, dialog, epoch } = useDeletion<DurableSubscription>({
-    noun: "subscription",
-    nameOf: ({ name, clientId }) => (clientId === "" ? name : `${name} of ${clientId}`),
-    warning: "Its messages are lost. It must have no consumer.",
+    texts: {
+      title: t("Delete subscription"),
+      button: (name) => t("Delete subscription {name}", { name }),
+      question: (name) => tx("This deletes the subscription {name}.", { name }),
+      done: (name) => t("The subscription {name} was deleted.", { name }),
+    },
+    nameOf: ({ name, clientId }) => (clientId === "" ? name : t("{name} of {clientId}", { name, clientId })),
+    warning: t("Its messages are lost. It must have no consumer."),
     remove: (each) => jmsApi.deleteSubscription(vhost, each),
   });
   return (
     <>
       {dialog}
       <PolledList<DurableSubscription>
-        noun="subscription"
+        total={(n) => pluralize(n, "subscription")}
+        search={t("Find subscriptions")}
+        noMatch={t("No subscription matches the search.")}
         read={(query) => jmsApi.subscriptions(vhost, query)}
         epoch={epoch}
-        empty="No durable subscriptions."
+        empty={t("No durable subscriptions.")}
         keyOf={(each) => each.queue}
         columns={[
-          { title: "Subscription", sort: "name", kind: "name", cell: (each) => <RowLink href={link("queues", vhost, each.queue)} name={each.name} /> },
-          { title: "Client id", sort: "clientId", kind: "name", cell: (each) => <Text value={each.clientId} /> },
-          { title: "Topic", sort: "topic", kind: "name", cell: (each) => <Text value={each.topic} /> },
-          { title: "Selector", kind: "name", cell: (each) => <Text value={each.selector ?? ""} /> },
-          { title: "Consumers", sort: "consumers", kind: "number", cell: (each) => count(each.consumers) },
-          { title: "Ready", sort: "ready", kind: "number", cell: (each) => count(each.ready) },
-          { title: "Unacked", sort: "unacked", kind: "number", cell: (each) => count(each.unacked) },
+          { title: t("Subscription"), sort: "name", kind: "name", cell: (each) => <RowLink href={link("queues", vhost, each.queue)} name={each.name} /> },
+          { title: t("Client id"), sort: "clientId", kind: "name", cell: (each) => <Text value={each.clientId} /> },
+          { title: t("Topic"), sort: "topic", kind: "name", cell: (each) => <Text value={each.topic} /> },
+          { title: t("Selector"), kind: "name", cell: (each) => <Text value={each.selector ?? ""} /> },
+          { title: t("Consumers"), sort: "consumers", kind: "number", cell: (each) => count(each.consumers) },
+          { title: t("Ready"), sort: "ready", kind: "number", cell: (each) => count(each.ready) },
+          { title: t("Unacked"), sort: "unacked", kind: "number", cell: (each) => count(each.unacked) },
           ...actions,
         ]}
       />
@@ -49,30 +57,36 @@ function Subscriptions({ vhost }: { vhost: string }) {
 function destinationOf({ exchange, routingKey }: ScheduledMessage): string {
   switch (exchange) {
     case undefined:
-      return "unreadable";
+      return t("unreadable");
     case "":
-      return `queue ${routingKey}`;
+      return t("queue {routingKey}", { routingKey });
     case "amq.topic":
-      return `topic ${routingKey}`;
+      return t("topic {routingKey}", { routingKey });
     default:
-      return `exchange ${exchange}, key ${routingKey}`;
+      return t("exchange {exchange}, key {routingKey}", { exchange, routingKey });
   }
 }
 
 function ScheduledMessages({ vhost }: { vhost: string }) {
   return (
     <CursorList<ScheduledMessage>
-      noun="scheduled message"
+      empty={t("No scheduled messages.")}
+      texts={{
+        title: t("Delete scheduled message"),
+        button: (name) => t("Delete scheduled message {name}", { name }),
+        question: (name) => tx("This deletes the scheduled message {name}.", { name }),
+        done: (name) => t("The scheduled message {name} was deleted.", { name }),
+      }}
       read={(cursor) => jmsApi.scheduled(vhost, cursor)}
       nameOf={(each) => each.messageId ?? each.id}
-      warning="Its other repeats stay scheduled."
+      warning={t("Its other repeats stay scheduled.")}
       remove={(each) => jmsApi.deleteScheduled(vhost, each.id)}
       columns={[
-        { title: "Due", cell: (each) => dateTime(each.dueMs) },
-        { title: "Destination", kind: "name", cell: (each) => <Text value={destinationOf(each)} /> },
-        { title: "Message id", kind: "name", cell: (each) => <Text value={each.messageId ?? ""} /> },
-        { title: "Payload", kind: "name", cell: (each) => <PayloadStart of={each} /> },
-        { title: "Size", kind: "number", cell: (each) => bytes(each.bytes) },
+        { title: t("Due"), cell: (each) => dateTime(each.dueMs) },
+        { title: t("Destination"), kind: "name", cell: (each) => <Text value={destinationOf(each)} /> },
+        { title: t("Message id"), kind: "name", cell: (each) => <Text value={each.messageId ?? ""} /> },
+        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart of={each} /> },
+        { title: t("Size"), kind: "number", cell: (each) => bytes(each.bytes) },
       ]}
     />
   );

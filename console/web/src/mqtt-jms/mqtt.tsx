@@ -3,12 +3,13 @@ import type { MqttSession, RetainedMessage } from "../api/schema";
 import { RowLink } from "../data-table";
 import { bytes, count, dateTime } from "../format";
 import { link } from "../hash-router";
+import { t, tx } from "../i18n";
 import { Text } from "../text";
 import { CursorList, PayloadStart, ProtocolPage, type Tab } from "./parts";
 
 const TABS: [Tab, Tab] = [
-  { name: "sessions", title: "Sessions", List: Sessions },
-  { name: "retained", title: "Retained messages", List: RetainedMessages },
+  { name: "sessions", title: t("Sessions"), List: Sessions },
+  { name: "retained", title: t("Retained messages"), List: RetainedMessages },
 ];
 
 export function Mqtt({ names }: { names: string[] }) {
@@ -16,29 +17,35 @@ export function Mqtt({ names }: { names: string[] }) {
 }
 
 function filtersOf({ filters, subscriptions }: MqttSession): string {
-  return filters.join(", ") + (subscriptions > filters.length ? ` and ${subscriptions - filters.length} more` : "");
+  return subscriptions > filters.length ? t("{filters} and {count} more", { filters: filters.join(", "), count: count(subscriptions - filters.length) }) : filters.join(", ");
 }
 
 function Sessions({ vhost }: { vhost: string }) {
   return (
     <CursorList<MqttSession>
-      noun="session"
-      search="Find by start of client id"
+      empty={t("No sessions.")}
+      texts={{
+        title: t("Delete session"),
+        button: (name) => t("Delete session {name}", { name }),
+        question: (name) => tx("This deletes the session {name}.", { name }),
+        done: (name) => t("The session {name} was deleted.", { name }),
+      }}
+      search={t("Find by start of client id")}
       read={(cursor, prefix) => mqttApi.sessions(vhost, cursor, prefix)}
       nameOf={(each) => each.clientId}
-      warning="Its subscriptions and messages are lost, its connection is closed, and its will is published."
+      warning={t("Its subscriptions and messages are lost, its connection is closed, and its will is published.")}
       remove={(each) => mqttApi.deleteSession(vhost, each.clientId)}
       columns={[
         {
-          title: "Client id",
+          title: t("Client id"),
           kind: "name",
           cell: ({ clientId, queue }) => (queue === undefined ? <Text value={clientId} /> : <RowLink href={link("queues", vhost, queue)} name={clientId} />),
         },
-        { title: "User", kind: "name", cell: (each) => <Text value={each.user} /> },
-        { title: "State", cell: ({ expiresMs }) => (expiresMs === undefined ? "connected" : `offline, expires ${dateTime(expiresMs)}`) },
-        { title: "Subscriptions", kind: "name", cell: (each) => <Text value={filtersOf(each)} /> },
-        { title: "Ready", kind: "number", cell: (each) => count(each.ready) },
-        { title: "Unacked", kind: "number", cell: (each) => count(each.unacked) },
+        { title: t("User"), kind: "name", cell: (each) => <Text value={each.user} /> },
+        { title: t("State"), cell: ({ expiresMs }) => (expiresMs === undefined ? t("connected") : t("offline, expires {time}", { time: dateTime(expiresMs) })) },
+        { title: t("Subscriptions"), kind: "name", cell: (each) => <Text value={filtersOf(each)} /> },
+        { title: t("Ready"), kind: "number", cell: (each) => count(each.ready) },
+        { title: t("Unacked"), kind: "number", cell: (each) => count(each.unacked) },
       ]}
     />
   );
@@ -47,18 +54,24 @@ function Sessions({ vhost }: { vhost: string }) {
 function RetainedMessages({ vhost }: { vhost: string }) {
   return (
     <CursorList<RetainedMessage>
-      noun="retained message"
-      search="Find by start of topic"
+      empty={t("No retained messages.")}
+      texts={{
+        title: t("Delete retained message"),
+        button: (name) => t("Delete retained message {name}", { name }),
+        question: (name) => tx("This deletes the retained message {name}.", { name }),
+        done: (name) => t("The retained message {name} was deleted.", { name }),
+      }}
+      search={t("Find by start of topic")}
       read={(cursor, prefix) => mqttApi.retained(vhost, cursor, prefix)}
       nameOf={(each) => each.topic}
-      warning="New subscribers no longer receive it."
+      warning={t("New subscribers no longer receive it.")}
       remove={(each) => mqttApi.deleteRetained(vhost, each.topic)}
       columns={[
-        { title: "Topic", kind: "name", cell: (each) => <Text value={each.topic} /> },
-        { title: "Payload", kind: "name", cell: (each) => <PayloadStart of={each} /> },
-        { title: "Size", kind: "number", cell: (each) => bytes(each.bytes) },
+        { title: t("Topic"), kind: "name", cell: (each) => <Text value={each.topic} /> },
+        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart of={each} /> },
+        { title: t("Size"), kind: "number", cell: (each) => bytes(each.bytes) },
         { title: "QoS", kind: "number", cell: (each) => each.qos },
-        { title: "Expires", cell: ({ expiresMs }) => (expiresMs === undefined ? "never" : dateTime(expiresMs)) },
+        { title: t("Expires"), cell: ({ expiresMs }) => (expiresMs === undefined ? t("expiry|never") : dateTime(expiresMs)) },
       ]}
     />
   );

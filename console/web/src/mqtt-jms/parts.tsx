@@ -1,9 +1,10 @@
-import type { ComponentType } from "preact";
+import type { ComponentChildren, ComponentType } from "preact";
 import { useState } from "preact/hooks";
 import { CursorTable } from "../cursor-table";
 import type { Column } from "../data-table";
 import { Dialog } from "../dialog";
 import { link } from "../hash-router";
+import { t } from "../i18n";
 import { live, useLive } from "../live";
 import { Tabs } from "../page-parts";
 import { VhostSelector } from "../paging";
@@ -38,7 +39,7 @@ export function ProtocolPage({ title, tabs, names }: { title: string; tabs: [Tab
 }
 
 interface Deletion<T> {
-  noun: string;
+  texts: { title: string; button: (name: string) => string; question: (name: ComponentChildren) => ComponentChildren; done: (name: string) => string };
   nameOf: (item: T) => string;
   /** The consequences of deleting an item. */
   warning: string;
@@ -46,25 +47,25 @@ interface Deletion<T> {
 }
 
 /** Returns a column of delete buttons, their dialog, and an epoch that increases with each deletion. */
-export function useDeletion<T>({ noun, nameOf, warning, remove }: Deletion<T>) {
+export function useDeletion<T>({ texts, nameOf, warning, remove }: Deletion<T>) {
   useLive();
   const [selected, setSelected] = useState<T | null>(null);
   const [epoch, setEpoch] = useState(0);
   const [statusText, setStatusText] = useState("");
   const button = (item: T) => (
-    <button type="button" class="danger" aria-label={`Delete ${noun} ${plainText(nameOf(item))}`} onClick={() => setSelected(item)}>Delete…</button>
+    <button type="button" class="danger" aria-label={texts.button(plainText(nameOf(item)))} onClick={() => setSelected(item)}>{t("Delete…")}</button>
   );
   const run = async (item: T) => {
     await remove(item);
-    setStatusText(`The ${noun} ${plainText(nameOf(item))} was deleted.`);
+    setStatusText(texts.done(plainText(nameOf(item))));
     setEpoch((n) => n + 1);
   };
   const dialog = (
     <>
       <StatusMessage text={statusText} />
       {selected !== null && (
-        <Dialog title={`Delete ${noun}`} action="Delete" danger close={() => setSelected(null)} run={() => run(selected)}>
-          <p>This deletes the {noun} <Text value={nameOf(selected)} />. {warning}</p>
+        <Dialog title={texts.title} action={t("Delete")} danger close={() => setSelected(null)} run={() => run(selected)}>
+          <p>{texts.question(<Text value={nameOf(selected)} />)} {warning}</p>
         </Dialog>
       )}
     </>
@@ -78,10 +79,11 @@ interface CursorListProps<T> extends Deletion<T> {
   columns: Column<T>[];
   /** The label of the search field, if the list can be filtered by prefix. */
   search?: string;
+  empty: string;
 }
 
 /** A list that is paged by cursor, and whose items can be deleted. */
-export function CursorList<T>({ read, columns, search, ...deletion }: CursorListProps<T>) {
+export function CursorList<T>({ read, columns, search, empty, ...deletion }: CursorListProps<T>) {
   const [cursors, setCursors] = useState<string[]>([]);
   const [prefix, setPrefix] = useState("");
   const { actions, dialog, epoch } = useDeletion(deletion);
@@ -96,9 +98,9 @@ export function CursorList<T>({ read, columns, search, ...deletion }: CursorList
       {search !== undefined && <div class="title toolbar"><Search label={search} value={prefix} onInput={find} /></div>}
       {dialog}
       {notFound || problem !== "" ? (
-        <p class="panel notice">{notFound ? "This virtual host does not exist." : problem}</p>
+        <p class="panel notice">{notFound ? t("This virtual host does not exist.") : problem}</p>
       ) : (
-        page !== null && <CursorTable page={page} columns={[...columns, ...actions]} empty={`No ${deletion.noun}s.`} cursors={cursors} setCursors={setCursors} />
+        page !== null && <CursorTable page={page} columns={[...columns, ...actions]} empty={empty} cursors={cursors} setCursors={setCursors} />
       )}
     </>
   );

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { redisApi } from "../api/redis";
 import type { RedisReply } from "../api/schema";
 import { Dialog, errorMessage, InputError } from "../dialog";
+import { t } from "../i18n";
 import { Payload, Text } from "../text";
 
 const MAX_ENTRIES = 50;
@@ -17,7 +18,7 @@ function argumentsOf(line: string): string[] {
   for (WORD.lastIndex = 0; WORD.lastIndex < line.length; ) {
     const match = WORD.exec(line);
     if (match === null) {
-      throw new InputError("The command has unbalanced quotes.");
+      throw new InputError(t("The command has unbalanced quotes."));
     }
     const [, bare = "", doubleQuoted = "", singleQuoted = ""] = match;
     words.push(literal(bare) + unescaped(doubleQuoted) + literal(singleQuoted.replaceAll("\\'", "'")));
@@ -66,23 +67,23 @@ export function CommandLine({ database, onReply }: { database: number; onReply: 
     }
   };
   return (
-    <section class="panel command-line" aria-label="Command line">
+    <section class="panel command-line" aria-label={t("Command line")}>
       <div ref={log} role="log">
         {entries.map((entry, at) => (
           <div key={at}>
             <code class="faint">{"> "}<Text value={entry.line} /></code>
             <div class={entry.error ? "bad" : ""}><Payload value={entry.text} max={Infinity} /></div>
-            {entry.truncated && <span class="tag warn">truncated</span>}
+            {entry.truncated && <span class="tag warn">{t("truncated")}</span>}
           </div>
         ))}
       </div>
       <form onSubmit={submit}>
-        <input name="command" aria-label="Command" placeholder="A Redis command, such as HGETALL cart:42" autocomplete="off" autocapitalize="off" spellcheck={false} value={line} onInput={(event) => setLine(event.currentTarget.value)} onKeyDown={recall} />
-        <button type="submit" disabled={isBusy}>Run</button>
+        <input name="command" aria-label={t("Command")} placeholder={t("A Redis command, such as HGETALL cart:42")} autocomplete="off" autocapitalize="off" spellcheck={false} value={line} onInput={(event) => setLine(event.currentTarget.value)} onKeyDown={recall} />
+        <button type="submit" disabled={isBusy}>{t("Run")}</button>
       </form>
       {isConfirming && (
-        <Dialog title="Delete all keys" action="Delete" danger run={run} close={() => setConfirming(false)}>
-          <p>{/flushall/i.test(line) ? "This deletes the keys of all databases in this namespace." : `This deletes the keys of database ${database}.`}</p>
+        <Dialog title={t("Delete all keys")} action={t("Delete")} danger run={run} close={() => setConfirming(false)}>
+          <p>{/flushall/i.test(line) ? t("This deletes the keys of all databases in this namespace.") : t("This deletes the keys of database {database}.", { database })}</p>
         </Dialog>
       )}
     </section>

@@ -4,13 +4,14 @@ import type { RedisEdit, RedisElement, RedisKey } from "../api/schema";
 import { Dialog } from "../dialog";
 import { Choice, Field, textOf } from "../forms";
 import { linkWithParams } from "../hash-router";
+import { t } from "../i18n";
 import { Text } from "../text";
 
 type KeyType = RedisKey["type"];
 
 const MAX_DATABASE = 15;
 const TYPES: KeyType[] = ["string", "hash", "list", "set", "zset", "stream"];
-const LABELS: Partial<Record<KeyType, string>> = { hash: "Field", zset: "Score", stream: "Field" };
+const LABELS: Partial<Record<KeyType, string>> = { hash: t("Field"), zset: t("Score"), stream: t("Field") };
 
 /** An open dialog. It keeps what the user saw, whatever later polls return, so that a concurrent change is a conflict. */
 export type KeyAction = { of: RedisKey } & ({ operation: "add" | "expire" } | { operation: "replace" | "remove"; element: RedisElement });
@@ -30,13 +31,13 @@ function ElementFields({ type, element }: { type: KeyType; element?: RedisElemen
   return (
     <>
       {label !== undefined && <Field label={label} name="label" value={element?.label} required={type === "zset"} />}
-      <Field label="Value" name="value" rows={8} value={withLineFeeds(element?.value ?? "")} note={"UTF-8 text, in which \\xNN stands for one byte."} />
+      <Field label={t("Value")} name="value" rows={8} value={withLineFeeds(element?.value ?? "")} note={t("UTF-8 text, in which \\xNN stands for one byte.")} />
     </>
   );
 }
 
 function TtlField({ ttlMs }: { ttlMs?: number }) {
-  return <Field label="TTL (seconds)" name="ttl" type="number" min={1} value={ttlMs && Math.ceil(ttlMs / 1000)} note="Leave empty for a key that does not expire." />;
+  return <Field label={t("TTL (seconds)")} name="ttl" type="number" min={1} value={ttlMs && Math.ceil(ttlMs / 1000)} note={t("Leave empty for a key that does not expire.")} />;
 }
 
 function newFields(fields: FormData): Partial<RedisEdit> {
@@ -56,11 +57,11 @@ export function NewKeyDialog({ database, close }: { database: number; close: () 
     location.hash = keyLink(number, name);
   };
   return (
-    <Dialog title="New key" action="Create" run={create} close={close}>
-      <Field label="Name" name="name" required />
+    <Dialog title={t("New key")} action={t("Create")} run={create} close={close}>
+      <Field label={t("Name")} name="name" required />
       <div class="pairs">
-        <Choice label="Type" name="type" value={type} choices={Object.fromEntries(TYPES.map((each) => [each, each]))} onChoice={(chosen) => setType(chosen as KeyType)} />
-        <Field label="Database" name="database" type="number" min={0} max={MAX_DATABASE} value={database} required />
+        <Choice label={t("Type")} name="type" value={type} choices={Object.fromEntries(TYPES.map((each) => [each, each]))} onChoice={(chosen) => setType(chosen as KeyType)} />
+        <Field label={t("Database")} name="database" type="number" min={0} max={MAX_DATABASE} value={database} required />
       </div>
       <ElementFields type={type} />
       <TtlField />
@@ -74,27 +75,27 @@ export function EditDialog({ database, name, action, close }: { database: number
   switch (action.operation) {
     case "add":
       return (
-        <Dialog title="Add an element" action="Add" run={save({})} close={close}>
+        <Dialog title={t("Add an element")} action={t("Add")} run={save({})} close={close}>
           <ElementFields type={type} />
         </Dialog>
       );
     case "replace":
       return (
-        <Dialog title="Edit the value" action="Save" run={save(oldFields(type, action.element))} close={close}>
+        <Dialog title={t("Edit the value")} action={t("Save")} run={save(oldFields(type, action.element))} close={close}>
           <ElementFields type={type} element={action.element} />
-          <p class="faint">Saves only if the value is unchanged since you opened this dialog. The key keeps its TTL.</p>
+          <p class="faint">{t("Saves only if the value is unchanged since you opened this dialog. The key keeps its TTL.")}</p>
         </Dialog>
       );
     case "remove":
       return (
-        <Dialog title="Remove the element" action="Remove" danger run={save(oldFields(type, action.element))} close={close}>
+        <Dialog title={t("Remove the element")} action={t("Remove")} danger run={save(oldFields(type, action.element))} close={close}>
           <p><Text value={[action.element.label, action.element.value].filter(Boolean).join(": ")} max={200} /></p>
-          {type !== "stream" && <p class="faint">Removing the last element deletes the key.</p>}
+          {type !== "stream" && <p class="faint">{t("Removing the last element deletes the key.")}</p>}
         </Dialog>
       );
     case "expire":
       return (
-        <Dialog title="Change the TTL" action="Save" run={save({ oldExpiresAtMs: expiresAtMs })} close={close}>
+        <Dialog title={t("Change the TTL")} action={t("Save")} run={save({ oldExpiresAtMs: expiresAtMs })} close={close}>
           <TtlField ttlMs={ttlMs} />
         </Dialog>
       );

@@ -4,6 +4,7 @@ import type { RedisKey } from "../api/schema";
 import { type Column, RowLink } from "../data-table";
 import { bytes, count } from "../format";
 import { link, linkWithParams, setViewParams, useHashLocation } from "../hash-router";
+import { t, tx } from "../i18n";
 import { live, useLive } from "../live";
 import { Facts, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
@@ -42,25 +43,25 @@ function Database({ number, search }: { number: number; search: string }) {
         <h1>Redis</h1>
         {live.canWrite && (
           <div class="buttons">
-            <button type="button" onClick={() => setOpenDialog("eviction")}>Eviction…</button>
-            {live.session?.namespaces.length === 0 && <button type="button" onClick={() => setOpenDialog("limit")}>Memory limit…</button>}
+            <button type="button" onClick={() => setOpenDialog("eviction")}>{t("Eviction…")}</button>
+            {live.session?.namespaces.length === 0 && <button type="button" onClick={() => setOpenDialog("limit")}>{t("Memory limit…")}</button>}
           </div>
         )}
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      <Tabs titles={Object.fromEntries(tabs.map((each) => [each.number, `Database ${each.number}`]))} current={String(number)} href={(tab) => link("redis", tab)} />
+      <Tabs titles={Object.fromEntries(tabs.map((each) => [each.number, t("Database {number}", { number: each.number })]))} current={String(number)} href={(tab) => link("redis", tab)} />
       {status && database && (
         <>
-          <Facts tiles values={{ Keys: count(database.keys), "With a TTL": count(database.expires), Memory: bytes(database.bytes), Eviction: database.eviction, "All databases": bytes(status.usedBytes), "Memory limit": bytes(status.maxBytes) }} />
+          <Facts tiles values={{ [t("Keys")]: count(database.keys), [t("With a TTL")]: count(database.expires), [t("Memory")]: bytes(database.bytes), [t("Eviction")]: database.eviction, [t("All databases")]: bytes(status.usedBytes), [t("Memory limit")]: bytes(status.maxBytes) }} />
           <CommandLine key={number} database={number} onReply={refresh} />
           <div class="title toolbar">
-            <p>Search for part of a name, or with a pattern such as <code>stock:*</code></p>
-            <Search label="Find keys" value={search} onInput={(text) => setViewParams({ search: text }, false)} />
-            <button type="button" onClick={refresh}>Refresh</button>
-            {live.canWrite && <button type="button" onClick={() => setOpenDialog("new")}>New key…</button>}
+            <p>{tx("Search for part of a name, or with a pattern such as {code}", { code: <code>stock:*</code> })}</p>
+            <Search label={t("Find keys")} value={search} onInput={(text) => setViewParams({ search: text }, false)} />
+            <button type="button" onClick={refresh}>{t("Refresh")}</button>
+            {live.canWrite && <button type="button" onClick={() => setOpenDialog("new")}>{t("New key…")}</button>}
           </div>
           {database.keys === 0 ? (
-            <p class="panel notice list">No keys. Applications connect with any Redis client, and <code>mainstay redis import</code> copies the keys of a running Redis.</p>
+            <p class="panel notice list">{tx("No keys. Applications connect with any Redis client, and {code} copies the keys of a running Redis.", { code: <code>mainstay redis import</code> })}</p>
           ) : (
             <Keys key={number + "/" + search} database={number} search={search} epoch={epoch} />
           )}
@@ -79,14 +80,14 @@ function Keys({ database, search, epoch }: { database: number; search: string; e
   const pattern = /[*?]/.test(search) ? search : `*${search.replaceAll("[", "\\[")}*`;
   const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, pattern, cursor), epoch);
   const columns: Column<RedisKey>[] = [
-    { title: "Key", kind: "name", cell: (key) => <RowLink href={keyLink(database, key.name, search)} name={key.name || '""'} /> },
-    { title: "Type", cell: (key) => key.type },
-    { title: "Expires in", kind: "number", cell: ttlOf },
-    { title: "Memory", kind: "number", cell: (key) => bytes(key.bytes) },
+    { title: t("Key"), kind: "name", cell: (key) => <RowLink href={keyLink(database, key.name, search)} name={key.name || '""'} /> },
+    { title: t("Type"), cell: (key) => key.type },
+    { title: t("Expires in"), kind: "number", cell: ttlOf },
+    { title: t("Memory"), kind: "number", cell: (key) => bytes(key.bytes) },
   ];
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
-  const empty = page?.cursor !== undefined ? "No match so far. Next continues the search." : cursors.length > 0 ? "No further keys." : "No key matches the search.";
+  const empty = page?.cursor !== undefined ? t("No match so far. Next continues the search.") : cursors.length > 0 ? t("No further keys.") : t("No key matches the search.");
   return page && <CursorTable page={page} columns={columns} empty={empty} cursors={cursors} setCursors={setCursors} />;
 }

@@ -2,20 +2,21 @@ import { redisApi } from "../api/redis";
 import type { RedisDatabase, RedisStatus } from "../api/schema";
 import { Dialog } from "../dialog";
 import { Choice, Field, textOf } from "../forms";
+import { t } from "../i18n";
 
 const MIB = 1 << 20;
 
 const POLICIES: Record<RedisDatabase["eviction"], string> = {
-  noeviction: "noeviction: no keys",
-  "allkeys-lru": "allkeys-lru: least recently used",
-  "allkeys-lfu": "allkeys-lfu: least frequently used",
-  "allkeys-lrm": "allkeys-lrm: least recently modified",
-  "allkeys-random": "allkeys-random: any",
-  "volatile-lru": "volatile-lru: least recently used with a TTL",
-  "volatile-lfu": "volatile-lfu: least frequently used with a TTL",
-  "volatile-lrm": "volatile-lrm: least recently modified with a TTL",
-  "volatile-random": "volatile-random: any with a TTL",
-  "volatile-ttl": "volatile-ttl: next to expire",
+  noeviction: t("noeviction: no keys"),
+  "allkeys-lru": t("allkeys-lru: least recently used"),
+  "allkeys-lfu": t("allkeys-lfu: least frequently used"),
+  "allkeys-lrm": t("allkeys-lrm: least recently modified"),
+  "allkeys-random": t("allkeys-random: any"),
+  "volatile-lru": t("volatile-lru: least recently used with a TTL"),
+  "volatile-lfu": t("volatile-lfu: least frequently used with a TTL"),
+  "volatile-lrm": t("volatile-lrm: least recently modified with a TTL"),
+  "volatile-random": t("volatile-random: any with a TTL"),
+  "volatile-ttl": t("volatile-ttl: next to expire"),
 };
 
 export function EvictionDialog({ database, close }: { database: RedisDatabase; close: () => void }) {
@@ -23,8 +24,8 @@ export function EvictionDialog({ database, close }: { database: RedisDatabase; c
     await redisApi.setEviction(database.number, textOf(fields, "eviction"));
   };
   return (
-    <Dialog title={`Eviction of database ${database.number}`} action="Save" run={save} close={close}>
-      <Choice label="Keys to evict at the memory limit" name="eviction" value={database.eviction} choices={POLICIES} note="Every policy except noeviction can evict a lock." />
+    <Dialog title={t("Eviction of database {number}", { number: database.number })} action={t("Save")} run={save} close={close}>
+      <Choice label={t("Keys to evict at the memory limit")} name="eviction" value={database.eviction} choices={POLICIES} note={t("Every policy except noeviction can evict a lock.")} />
     </Dialog>
   );
 }
@@ -34,8 +35,8 @@ export function MemoryLimitDialog({ status, close }: { status: RedisStatus; clos
     await redisApi.setMemoryLimit(Number(textOf(fields, "limit")) * MIB);
   };
   return (
-    <Dialog title="Memory limit" action="Save" run={save} close={close}>
-      <Field label="MiB for all namespaces" name="limit" type="number" min={1} value={status.automaticLimit ? "" : String(Math.ceil(status.maxBytes / MIB))} note="Leave empty for a quarter of the smallest heap in the cluster." />
+    <Dialog title={t("Memory limit")} action={t("Save")} run={save} close={close}>
+      <Field label={t("MiB for all namespaces")} name="limit" type="number" min={1} value={status.automaticLimit ? "" : String(Math.ceil(status.maxBytes / MIB))} note={t("Leave empty for a quarter of the smallest heap in the cluster.")} />
     </Dialog>
   );
 }

@@ -4,6 +4,7 @@ import type { RedisElement, RedisKey } from "../api/schema";
 import type { Column } from "../data-table";
 import { Dialog } from "../dialog";
 import { ago, bytes, count } from "../format";
+import { t, tx } from "../i18n";
 import { indented } from "../json";
 import { live } from "../live";
 import { Facts, ResourceHeading } from "../page-parts";
@@ -14,12 +15,12 @@ import { EditDialog, type KeyAction, withLineFeeds } from "./editor";
 
 const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
-const LABELS: Partial<Record<RedisKey["type"], string>> = { hash: "Field", list: "Index", zset: "Score", stream: "Id" };
+const LABELS: Partial<Record<RedisKey["type"], string>> = { hash: t("Field"), list: t("Index"), zset: t("Score"), stream: t("Id") };
 
 const VALUE: Column<RedisElement> = {
-  title: "Value",
+  title: t("Value"),
   kind: "name",
-  cell: ({ value, truncated }) => <><Text value={value} max={SHOWN_CHARACTERS} />{truncated && <span class="tag">truncated</span>}</>,
+  cell: ({ value, truncated }) => <><Text value={value} max={SHOWN_CHARACTERS} />{truncated && <span class="tag">{t("truncated")}</span>}</>,
 };
 
 export function ttlOf(key: RedisKey): string {
@@ -37,11 +38,11 @@ function actionColumns(key: RedisKey, open: (action: KeyAction) => void): Column
 
 function ElementButtons({ of, element, open }: { of: RedisKey; element: RedisElement; open: (action: KeyAction) => void }) {
   // An entry of a stream is removed by its id alone.
-  const guard = element.truncated && of.type !== "stream" ? { disabled: true, title: "The value is too large to change here. Use a Redis client." } : {};
+  const guard = element.truncated && of.type !== "stream" ? { disabled: true, title: t("The value is too large to change here. Use a Redis client.") } : {};
   return (
     <>
-      {of.type !== "stream" && <button type="button" {...guard} onClick={() => open({ operation: "replace", of, element })}>Edit…</button>}
-      {of.type !== "string" && <button type="button" class="danger" {...guard} onClick={() => open({ operation: "remove", of, element })}>Remove…</button>}
+      {of.type !== "stream" && <button type="button" {...guard} onClick={() => open({ operation: "replace", of, element })}>{t("Edit…")}</button>}
+      {of.type !== "string" && <button type="button" class="danger" {...guard} onClick={() => open({ operation: "remove", of, element })}>{t("Remove…")}</button>}
     </>
   );
 }
@@ -64,32 +65,32 @@ export function RedisValuePage({ database, name, up }: { database: number; name:
   };
   return (
     <>
-      <ResourceHeading name={name} up={up} upLabel={`Database ${database}`}>
+      <ResourceHeading name={name} up={up} upLabel={t("Database {database}", { database })}>
         {live.canWrite && !notFound && page && (
           <>
-            {string ? <ElementButtons of={page.key} element={string} open={setAction} /> : <button type="button" onClick={() => setAction({ operation: "add", of: page.key })}>Add…</button>}
-            <button type="button" onClick={() => setAction({ operation: "expire", of: page.key })}>Change TTL…</button>
-            <button type="button" class="danger" onClick={() => setDeleting(true)}>Delete…</button>
+            {string ? <ElementButtons of={page.key} element={string} open={setAction} /> : <button type="button" onClick={() => setAction({ operation: "add", of: page.key })}>{t("Add…")}</button>}
+            <button type="button" onClick={() => setAction({ operation: "expire", of: page.key })}>{t("Change TTL…")}</button>
+            <button type="button" class="danger" onClick={() => setDeleting(true)}>{t("Delete…")}</button>
           </>
         )}
       </ResourceHeading>
       {notFound || problem !== "" ? (
-        <p class="panel notice">{problem || "The key does not exist. It may have expired."}</p>
+        <p class="panel notice">{problem || t("The key does not exist. It may have expired.")}</p>
       ) : page && (
         <>
-          <Facts tiles values={{ Type: page.key.type, Length: count(page.length), "Expires in": ttlOf(page.key), Memory: bytes(page.key.bytes) }} />
-          <h2>{string?.truncated ? "Start of the value" : "Value"}</h2>
+          <Facts tiles values={{ [t("Type")]: page.key.type, [t("Length")]: count(page.length), [t("Expires in")]: ttlOf(page.key), [t("Memory")]: bytes(page.key.bytes) }} />
+          <h2>{string?.truncated ? t("Start of the value") : t("Value")}</h2>
           {string ? (
             <Payload value={indented(withLineFeeds(string.value)) ?? withLineFeeds(string.value)} max={SHOWN_CHARACTERS} />
           ) : (
-            <CursorTable page={page} columns={[...columnsOf(page.key), ...actionColumns(page.key, setAction)]} empty="No elements." cursors={cursors} setCursors={setCursors} />
+            <CursorTable page={page} columns={[...columnsOf(page.key), ...actionColumns(page.key, setAction)]} empty={t("No elements.")} cursors={cursors} setCursors={setCursors} />
           )}
         </>
       )}
       {action !== null && <EditDialog database={database} name={name} action={action} close={close} />}
       {isDeleting && (
-        <Dialog title="Delete the key" action="Delete" danger run={remove} close={() => setDeleting(false)}>
-          <p>This cannot be undone. If <Text value={name} /> is a lock, another client can take it while its holder still works.</p>
+        <Dialog title={t("Delete the key")} action={t("Delete")} danger run={remove} close={() => setDeleting(false)}>
+          <p>{tx("This cannot be undone. If {name} is a lock, another client can take it while its holder still works.", { name: <Text value={name} /> })}</p>
         </Dialog>
       )}
     </>

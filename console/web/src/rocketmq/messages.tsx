@@ -5,6 +5,7 @@ import type { Column } from "../data-table";
 import { Dialog } from "../dialog";
 import { bytes, dateTime } from "../format";
 import { link } from "../hash-router";
+import { fromNode, t } from "../i18n";
 import { PayloadViewer } from "../payload-viewer";
 import { usePolled } from "../polling";
 import { StatusMessage } from "../status-message";
@@ -23,25 +24,25 @@ interface MessageAction {
 const resolve = (label: string, action: string, consequence: string): MessageAction => ({ label, consequence, run: (message) => rocketMqApi.resolve(message, action) });
 
 const HALF_ACTIONS = [
-  resolve("Check", "check", "Its producers will be asked for their decision again."),
-  resolve("Commit", "commit", "Consumers will receive it, whatever its producer decides later."),
-  resolve("Roll back", "rollback", "It will be deleted, whatever its producer decides later."),
+  resolve(t("Check"), "check", t("Its producers will be asked for their decision again.")),
+  resolve(t("Commit"), "commit", t("Consumers will receive it, whatever its producer decides later.")),
+  resolve(t("Roll back"), "rollback", t("It will be deleted, whatever its producer decides later.")),
 ];
 
-const DELAYED_ACTIONS = [resolve("Deliver", "deliver", "Consumers will receive it now."), resolve("Delete", "cancel", "It will never be delivered.")];
+const DELAYED_ACTIONS = [resolve(t("Deliver"), "deliver", t("Consumers will receive it now.")), resolve(t("Delete"), "cancel", t("It will never be delivered."))];
 
 function stateOf({ state, dueMs = 0, checks = 0, queue, offset, retries }: RocketMqMessage): string {
   if (state === "stored") {
-    return retries > 0 ? `failed attempts: ${retries}` : `queue ${queue}, offset ${offset}`;
+    return retries > 0 ? t("failed attempts: {retries}", { retries }) : t("queue {queue}, offset {offset}", { queue, offset });
   }
-  return state === "delayed" ? "due " + dateTime(dueMs) : `${state}, checks: ${checks}`;
+  return state === "delayed" ? t("due {time}", { time: dateTime(dueMs) }) : t("{state}, checks: {checks}", { state: fromNode(state), checks });
 }
 
 /** Lists messages, each with its content, its trace and the given actions. */
 export function MessageTable({ items, empty, actions = [], onDone }: { items: RocketMqMessage[]; empty: string; actions?: MessageAction[]; onDone?: (status: string) => void }) {
   const [open, setOpen] = useState<{ message: RocketMqMessage; action: MessageAction } | null>(null);
   const view: MessageAction = {
-    label: "Trace",
+    label: t("Trace"),
     consequence: "",
     run: async ({ topic, id, messageId, properties }) => {
       const origin = properties["RETRY_TOPIC"];
@@ -49,16 +50,16 @@ export function MessageTable({ items, empty, actions = [], onDone }: { items: Ro
     },
   };
   const columns: Column<RocketMqMessage>[] = [
-    { title: "Message ID", kind: "name", cell: (each) => <Text value={each.messageId} /> },
-    { title: "Keys", kind: "name", cell: (each) => <Text value={each.properties["KEYS"] ?? "–"} max={60} /> },
-    { title: "Stored", cell: (each) => dateTime(each.storedMs) },
-    { title: "State", cell: stateOf },
+    { title: t("Message ID"), kind: "name", cell: (each) => <Text value={each.messageId} /> },
+    { title: t("message|Keys"), kind: "name", cell: (each) => <Text value={each.properties["KEYS"] ?? "–"} max={60} /> },
+    { title: t("Stored"), cell: (each) => dateTime(each.storedMs) },
+    { title: t("State"), cell: stateOf },
     {
       title: "",
       cell: (message) => (
         <div class="buttons">
           {[view, ...actions].map((action) => (
-            <button key={action.label} type="button" onClick={() => setOpen({ message, action })}>{action === view ? "View" : action.label}…</button>
+            <button key={action.label} type="button" onClick={() => setOpen({ message, action })}>{action === view ? t("View") : action.label}…</button>
           ))}
         </div>
       ),
@@ -70,17 +71,17 @@ export function MessageTable({ items, empty, actions = [], onDone }: { items: Ro
       {open !== null && (
         <Dialog
           wide
-          title={"Message " + open.message.id}
+          title={t("Message {id}", { id: open.message.id })}
           action={open.action.label}
           close={() => setOpen(null)}
           run={async () => {
             await open.action.run(open.message);
-            onDone?.(`${open.action.label}: done for message ${open.message.id}.`);
+            onDone?.(t("{label}: done for message {id}.", { label: open.action.label, id: open.message.id }));
           }}
         >
           <p>{open.action.consequence}</p>
-          <PayloadViewer title={open.message.bytes > PREVIEW_BYTES ? `Body (first 4 KiB of ${bytes(open.message.bytes)})` : "Body"} value={open.message.body} encoding={open.message.encoding} />
-          <PayloadViewer title="Properties" value={JSON.stringify(open.message.properties)} encoding="text" />
+          <PayloadViewer title={open.message.bytes > PREVIEW_BYTES ? t("Body (first 4 KiB of {size})", { size: bytes(open.message.bytes) }) : t("Body")} value={open.message.body} encoding={open.message.encoding} />
+          <PayloadViewer title={t("Properties")} value={JSON.stringify(open.message.properties)} encoding="text" />
         </Dialog>
       )}
     </>
@@ -105,8 +106,8 @@ export function PagedMessages({ read, empty, actions }: { read: (cursor: string)
       <StatusMessage text={statusText} />
       <MessageTable items={page.items} empty={empty} actions={actions} onDone={onDone} />
       <div class="buttons">
-        {cursor !== "" && <button type="button" onClick={() => setCursor("")}>First page</button>}
-        {page.next !== undefined && <button type="button" onClick={() => setCursor(page.next ?? "")}>Next page</button>}
+        {cursor !== "" && <button type="button" onClick={() => setCursor("")}>{t("First page")}</button>}
+        {page.next !== undefined && <button type="button" onClick={() => setCursor(page.next ?? "")}>{t("Next page")}</button>}
       </div>
     </>
   );

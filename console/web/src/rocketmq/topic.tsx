@@ -3,26 +3,27 @@ import { rocketMqApi } from "../api/rocketmq";
 import { dateTimeMs } from "../format";
 import { Field, textOf } from "../forms";
 import { link, linkBack } from "../hash-router";
+import { t } from "../i18n";
 import { live } from "../live";
 import { ResourceHeading, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
 import { MessageTable, PendingMessages } from "./messages";
 
-const TABS = { find: "Find messages", delayed: "Delayed", half: "Half messages" };
+const TABS = { find: t("Find messages"), delayed: t("Delayed"), half: t("Half messages") };
 
 /** Finds a topic's messages, and lists those that consumers cannot see yet. */
 export function TopicPage({ name, tab }: { name: string; tab: string }) {
   const current = Object.hasOwn(TABS, tab) ? tab : "find";
   return (
     <div class="listing">
-      <ResourceHeading name={name} up={linkBack("rocketmq", "topics")} upLabel="All topics" />
+      <ResourceHeading name={name} up={linkBack("rocketmq", "topics")} upLabel={t("All topics")} />
       {live.canWrite ? (
         <>
           <Tabs titles={TABS} current={current} href={(each) => link("rocketmq", "topics", name, each)} />
-          {current === "find" ? <Finder topic={name} /> : <PendingMessages key={current} topic={name} half={current === "half"} empty={`No ${current} messages.`} />}
+          {current === "find" ? <Finder topic={name} /> : <PendingMessages key={current} topic={name} half={current === "half"} empty={current === "half" ? t("No half messages.") : t("No delayed messages.")} />}
         </>
       ) : (
-        <p class="panel notice">Only operators can read messages.</p>
+        <p class="panel notice">{t("Only operators can read messages.")}</p>
       )}
     </div>
   );
@@ -39,8 +40,8 @@ function Finder({ topic }: { topic: string }) {
           setSearch({ text: textOf(new FormData(event.currentTarget), "key").trim(), number: search.number + 1 });
         }}
       >
-        <Field label="Key or message ID" name="key" required />
-        <button type="submit" class="primary">Search</button>
+        <Field label={t("Key or message ID")} name="key" required />
+        <button type="submit" class="primary">{t("Search")}</button>
       </form>
       {search.text !== "" && <Matches key={search.number} topic={topic} text={search.text} />}
     </>
@@ -51,13 +52,13 @@ function Matches({ topic, text }: { topic: string; text: string }) {
   const [untilMs, setUntilMs] = useState("");
   const { value: found, problem, notFound } = usePolled("matches " + untilMs, () => rocketMqApi.find(topic, text, untilMs), 0);
   if (found === null) {
-    return <p class="panel notice">{notFound ? "This topic does not exist." : problem || "Searching…"}</p>;
+    return <p class="panel notice">{notFound ? t("This topic does not exist.") : problem || t("Searching…")}</p>;
   }
   return (
     <>
-      <MessageTable items={found.items} empty="No message was found." />
+      <MessageTable items={found.items} empty={t("No message was found.")} />
       {found.searchedToMs !== undefined && (
-        <p>The search stopped at {dateTimeMs(found.searchedToMs)}. <button type="button" onClick={() => setUntilMs(String(found.searchedToMs))}>Search older messages</button></p>
+        <p>{t("The search stopped at {time}.", { time: dateTimeMs(found.searchedToMs) })} <button type="button" onClick={() => setUntilMs(String(found.searchedToMs))}>{t("Search older messages")}</button></p>
       )}
     </>
   );

@@ -45,7 +45,7 @@ class ConsoleBuildTest {
         for (String path : recordedHashes("files.sha256").keySet()) {
             bytes += Files.size(PAGE.resolve(path));
         }
-        assertThat(bytes).as("bytes of the page before compression").isLessThan(400 << 10);
+        assertThat(bytes).as("bytes of the page before compression").isLessThan(550 << 10);
     }
 
     private static Map<String, String> recordedHashes(String list) throws IOException {

@@ -42,6 +42,11 @@ public final class HeadlessBrowser implements AutoCloseable {
     }
 
     public static HeadlessBrowser open() {
+        return open("en-US");
+    }
+
+    /// @param languages the user's preferred languages, separated by commas
+    static HeadlessBrowser open(String languages) {
         Optional<Path> chromium = findExecutable("chromium");
         Optional<Path> chromedriver = findExecutable("chromedriver");
         if (chromium.isEmpty() || chromedriver.isEmpty()) {
@@ -57,6 +62,7 @@ public final class HeadlessBrowser implements AutoCloseable {
         options.setBinary(chromium.orElseThrow().toString());
         options.addArguments(
                 "--headless=new",
+                "--accept-lang=" + languages,
                 "--no-sandbox",
                 "--disable-dev-shm-usage",
                 "--disable-background-networking",

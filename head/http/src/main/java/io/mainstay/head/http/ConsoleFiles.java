@@ -30,11 +30,18 @@ public final class ConsoleFiles {
 
     private static final Map<String, String> TYPES =
             Map.of(
-                    "html", "text/html; charset=utf-8",
-                    "js", "text/javascript; charset=utf-8",
-                    "css", "text/css; charset=utf-8",
-                    "svg", "image/svg+xml",
-                    "md", "text/plain; charset=utf-8");
+                    "html",
+                    "text/html; charset=utf-8",
+                    "js",
+                    "text/javascript; charset=utf-8",
+                    "css",
+                    "text/css; charset=utf-8",
+                    "json",
+                    "application/json",
+                    "svg",
+                    "image/svg+xml",
+                    "md",
+                    "text/plain; charset=utf-8");
 
     private final Map<String, ServedFile> files;
 
