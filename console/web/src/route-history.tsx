@@ -4,7 +4,7 @@ import type { RouteVersion } from "./api/schema";
 import { type Column, DataTable } from "./data-table";
 import { Dialog } from "./dialog";
 import { count, dateTime } from "./format";
-import { t, tx } from "./i18n";
+import { fromNode, t, tx } from "./i18n";
 import { LineDiff } from "./line-diff";
 import { live } from "./live";
 import { PAGE_SIZE, Pager, pageOf, useListControls } from "./paging";
@@ -33,7 +33,7 @@ export function RouteHistory() {
       kind: "name",
       cell: (each) => (
         <>
-          <button data-row type="button" class="row" aria-current={each.revision === selected} onClick={() => setChosen(each.revision)}><Text value={each.what} /></button>
+          <button data-row type="button" class="row" aria-current={each.revision === selected} onClick={() => setChosen(each.revision)}><Text value={fromNode(each.what)} /></button>
           {seesAll && each.revision === latest && <span class="tag accent">{t("current")}</span>}
           <small class="below">{tx("{time} by {by}", { time: dateTime(each.atMs), by: <Text value={each.by || t("anonymous")} /> })}</small>
         </>

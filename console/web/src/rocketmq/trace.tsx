@@ -13,7 +13,7 @@ import { LocalTable } from "./local-table";
 const EVENT_COLUMNS: Column<RocketMqTraceEvent>[] = [
   { title: t("Time"), cell: (each) => dateTimeMs(each.timeMs) },
   { title: t("Event"), cell: (each) => <span class={"status " + (/failed|dead/.test(each.event) ? "bad" : each.event === "retried" ? "warn" : "ok")}>{fromNode(each.event)}</span> },
-  { title: t("consumers|Group"), kind: "name", cell: (each) => <Text value={each.group || "–"} /> },
+  { title: t("Group"), kind: "name", cell: (each) => <Text value={each.group || "–"} /> },
   { title: t("Client"), cell: (each) => <Text value={each.client || "–"} /> },
   { title: t("Detail"), kind: "name", cell: (each) => <Text value={fromNode(each.detail) || "–"} /> },
 ];
