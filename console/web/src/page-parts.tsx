@@ -1,4 +1,5 @@
 import type { ComponentChildren } from "preact";
+import { t } from "./i18n";
 import { Text } from "./text";
 
 /** The heading of one resource, below a link to its list and beside its actions. */
@@ -16,7 +17,7 @@ export function ResourceHeading({ name, up, upLabel, children }: { name: string;
 
 export function Tabs({ titles, current, href }: { titles: Record<string, string>; current: string; href: (tab: string) => string }) {
   return (
-    <nav class="tabs" aria-label="Sections">
+    <nav class="tabs" aria-label={t("Sections")}>
       {Object.entries(titles).map(([tab, title]) => (
         <a key={tab} href={href(tab)} aria-current={tab === current ? "page" : undefined}>{title}</a>
       ))}
@@ -35,5 +36,17 @@ export function Facts({ values, tiles = false }: { values: Record<string, Compon
         </div>
       ))}
     </dl>
+  );
+}
+
+export function Tile(props: { name: string; value: ComponentChildren; href?: string; note?: string; warn?: boolean }) {
+  return (
+    <div class={props.warn ? "warn" : ""}>
+      <dt>{props.href === undefined ? props.name : <a href={props.href}>{props.name}</a>}</dt>
+      <dd>
+        {props.value}
+        {props.note && <small>{props.note}</small>}
+      </dd>
+    </div>
   );
 }

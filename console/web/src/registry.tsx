@@ -1,6 +1,7 @@
 import { useEffect } from "preact/hooks";
 import { useServiceLink } from "./hash-router";
 import { api, type Page, type Protection, type Service } from "./api";
+import { t } from "./i18n";
 import { Changes } from "./registry-changes";
 import { count, pluralize } from "./format";
 import { usePolled } from "./polling";
@@ -10,6 +11,7 @@ import { ServiceTraffic } from "./map/page";
 import { ProtectionBanner, protectedScopes, NoService } from "./banners";
 import { SortableHeading, Pager, pageOf, useListControls, type ListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
+import { NacosGroup, spellingOf } from "./service-name";
 import { Subscribers } from "./subscribers";
 import { Text } from "./text";
 
@@ -25,8 +27,8 @@ export function Registry({ selected }: { selected: string | null }) {
   if (overview === null || protection === null || services === null) {
     return null;
   }
-  const page = pageOf(services, list.part, (each) => [each.service], {
-    name: (each) => each.service,
+  const page = pageOf(services, list.part, (each) => [each.service, ...each.nacosNames], {
+    name: (each) => spellingOf(each.service, each.nacosNames).toUpperCase(),
     up: (each) => each.up,
     all: (each) => each.instances,
     away: (each) => each.instances - each.up,
@@ -34,12 +36,11 @@ export function Registry({ selected }: { selected: string | null }) {
   return (
     <>
       <div class={selected === null ? "title" : "title chosen"}>
-        <h1>Registry</h1>
+        <h1>{t("Registry")}</h1>
         <p>
-          {pluralize(services.length, "service")}, {pluralize(sum(services, "instances"), "instance")},{" "}
-          {count(sum(services, "up"))} up
+          {t("{services}, {instances}, {count} up", { services: pluralize(services.length, "service"), instances: pluralize(sum(services, "instances"), "instance"), count: count(sum(services, "up")) })}
         </p>
-        <Search label="Find a service" value={list.part.name} onInput={list.find} />
+        <Search label={t("Find a service")} value={list.part.name} onInput={list.find} />
       </div>
       <ProtectionBanner protection={protection} />
       <div class={selected === null ? "split" : "split chosen"}>
@@ -47,7 +48,7 @@ export function Registry({ selected }: { selected: string | null }) {
           {services.length === 0 ? (
             <NoService overview={overview} namespace={namespace} />
           ) : page.found === 0 ? (
-            <p class="panel notice">No service has “{list.part.name}” in its name.</p>
+            <p class="panel notice">{t("No service has “{name}” in its name.", { name: list.part.name })}</p>
           ) : (
             <Services list={list} page={page} selected={selected} protection={protection} />
           )}
@@ -56,7 +57,7 @@ export function Registry({ selected }: { selected: string | null }) {
           {selected !== null && <Instances key={namespace + "/" + selected} namespace={namespace} service={selected} />}
           {selected !== null && !needsUser && <ServiceTraffic service={selected} />}
           <Subscribers namespace={namespace} service={selected} />
-          <Changes service={selected} />
+          <Changes service={selected} nacosNames={services.find((each) => each.service === selected)?.nacosNames ?? []} />
         </div>
       </div>
     </>
@@ -89,13 +90,13 @@ function Services({ list, page, selected, protection }: ServicesProps) {
           <thead>
             <tr>
               <SortableHeading list={list} by="name">
-                Service
+                {t("Service")}
               </SortableHeading>
               <SortableHeading list={list} by="up" number>
-                Up
+                {t("Up")}
               </SortableHeading>
               <SortableHeading list={list} by="all" number>
-                Total
+                {t("Total")}
               </SortableHeading>
             </tr>
           </thead>
@@ -105,9 +106,10 @@ function Services({ list, page, selected, protection }: ServicesProps) {
                 <th scope="row" class="name">
                   <span aria-hidden="true" class={"status " + (each.up === 0 ? "bad" : each.up < each.instances ? "warn" : "ok")} />
                   <a data-row class="row" href={to(each.service)} aria-current={each.service === selected ? "true" : undefined}>
-                    <Text value={each.service} />
+                    <Text value={spellingOf(each.service, each.nacosNames)} />
                   </a>
-                  {held.has(each.service) && <span class="tag warn">protected</span>}
+                  {held.has(each.service) && <span class="tag warn">{t("protected")}</span>}
+                  <NacosGroup nacosNames={each.nacosNames} />
                 </th>
                 <td class={each.up < each.instances ? "number warn" : "number"}>{count(each.up)}</td>
                 <td class="number">{count(each.instances)}</td>

@@ -1,12 +1,14 @@
-import { useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { documentApi, type DocumentId } from "../api/documents";
 import type { DocumentDraft, DocumentPreview, DocumentVersion, GrayRule } from "../api/schema";
 import { Dialog, errorMessage, InputError } from "../dialog";
 import { Field, textOf } from "../forms";
 import { link } from "../hash-router";
+import { t, verbatim } from "../i18n";
 import { Text, plainText } from "../text";
 import { DiffView } from "./diff";
 import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
+import { syntaxOf, useHighlighted } from "./highlight";
 
 const TYPES = ["yaml", "properties", "json", "xml", "text"];
 
@@ -25,7 +27,7 @@ function parseLabels(text: string): GrayRule["labels"] {
   const pairs = text.split(",").filter((each) => each.trim() !== "").map((each) => each.split(/=(.*)/, 2).map((part) => part.trim()));
   const labels = Object.fromEntries(pairs);
   if (pairs.some((pair) => pair.length < 2) || Object.keys(labels).length < pairs.length) {
-    throw new InputError("Write labels as key=value, separated by commas, and each key once.");
+    throw new InputError(t("Write labels as key=value, separated by commas, and each key once."));
   }
   return labels;
 }
@@ -56,6 +58,7 @@ export function DocumentEditor({ base, isGray, close }: Props) {
   const [editable, setEditable] = useState(() => toEditable(base?.content ?? ""));
   const [reviewed, setReviewed] = useState<(DocumentPreview & { request: string }) | null>(null);
   const [acceptsError, setAcceptsError] = useState(false);
+  const [syntax, setSyntax] = useState(syntaxOf(base?.type ?? "", base?.name ?? ""));
   const isNew = base === null || (isGray && base.gray === undefined);
   const submit = async (fields: FormData) => {
     const id: DocumentId = base ?? { group: textOf(fields, "group").trim(), name: textOf(fields, "document").trim() };
@@ -66,7 +69,7 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     if (reviewed?.request !== request) {
       const preview = await documentApi.preview(id, draft);
       if (isNew && preview.revision !== 0) {
-        throw new InputError(`A ${isGray ? "gray version" : "document"} with this name already exists.`);
+        throw new InputError(isGray ? t("A gray version with this name already exists.") : t("A document with this name already exists."));
       }
       setReviewed({ ...preview, request });
       return false;
@@ -79,36 +82,43 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     setEditable(changed);
     setReviewed(null);
   };
+  const onFieldInput = (form: HTMLFormElement) => {
+    const fields = new FormData(form);
+    setReviewed(null);
+    if (!isGray) {
+      setSyntax(syntaxOf(textOf(fields, "type"), base?.name ?? textOf(fields, "document")));
+    }
+  };
   const problem = reviewed?.problem;
   return (
     <Dialog
-      title={base === null ? "New document" : (isGray ? "Gray release of " : "Edit ") + plainText(base.name)}
-      action={reviewed === null ? "Review" : "Publish"}
+      title={base === null ? t("New document") : isGray ? t("Gray release of {name}", { name: plainText(base.name) }) : t("Edit {name}", { name: plainText(base.name) })}
+      action={reviewed === null ? t("Review") : t("Publish")}
       disabled={problem !== undefined && !acceptsError}
       ignoresEscape
       wide
       close={close}
       run={submit}
     >
-      <div class="document-fields" onInput={() => setReviewed(null)}>
+      <div class="document-fields" onInput={(event) => onFieldInput(event.currentTarget.closest("form")!)}>
         {isGray ? <RuleFields rule={base?.gray} /> : <MetadataFields base={base} />}
       </div>
       <div class="whole halves">
-        <ContentEditor value={editable} errorLine={problem?.line ?? 0} onChange={edit} />
+        <ContentEditor value={editable} syntax={syntax} errorLine={problem?.line ?? 0} onChange={edit} />
         <div class="stack document-review" aria-live="polite">
           {reviewed === null ? (
-            <p class="panel notice">Review checks the syntax and shows what will change. Clients get nothing until you publish.</p>
+            <p class="panel notice">{t("Review checks the syntax and shows what will change. Clients get nothing until you publish.")}</p>
           ) : (
             <>
               {base !== null && reviewed.diff.from !== base.revision && (
-                <p class="banner warn">The document was changed while you edited it. Publishing replaces that change, as the diff shows.</p>
+                <p class="banner warn">{t("The document was changed while you edited it. Publishing replaces that change, as the diff shows.")}</p>
               )}
               {problem === undefined ? (
-                <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? `Valid ${reviewed.syntax}` : "This type has no syntax check."}</p>
+                <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? t("Valid {syntax}", { syntax: reviewed.syntax }) : t("This type has no syntax check.")}</p>
               ) : (
                 <>
-                  <p class="banner bad"><Text value={(problem.line > 0 ? `Line ${problem.line}: ` : "") + problem.message} /></p>
-                  <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> Publish despite this error</label>
+                  <p class="banner bad"><Text value={problem.line > 0 ? t("Line {line}: {message}", { line: problem.line, message: problem.message }) : problem.message} /></p>
+                  <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> {t("Publish despite this error")}</label>
                 </>
               )}
               <DiffView diff={reviewed.diff} />
@@ -123,12 +133,12 @@ export function DocumentEditor({ base, isGray, close }: Props) {
 function MetadataFields({ base }: Pick<Props, "base">) {
   return (
     <>
-      {base === null && <Field label="Name (data ID)" name="document" required placeholder="orders.yaml" />}
-      {base === null && <Field label="Group" name="group" value="DEFAULT_GROUP" required />}
-      <Field label="Description" name="description" value={base?.description} />
-      <Field label="Type" name="type" value={base?.type} suggestions={TYPES} placeholder="by the extension" />
-      <Field label="Application" name="application" value={base?.application} />
-      <Field label="Tags" name="tags" value={base?.tags} />
+      {base === null && <Field label={t("Name (data ID)")} name="document" required placeholder={verbatim("orders.yaml")} />}
+      {base === null && <Field label={t("Group")} name="group" value="DEFAULT_GROUP" required />}
+      <Field label={t("Description")} name="description" value={base?.description} />
+      <Field label={t("Type")} name="type" value={base?.type} suggestions={TYPES} placeholder={t("by the extension")} />
+      <Field label={t("Application")} name="application" value={base?.application} />
+      <Field label={t("Tags")} name="tags" value={base?.tags} />
     </>
   );
 }
@@ -136,16 +146,25 @@ function MetadataFields({ base }: Pick<Props, "base">) {
 function RuleFields({ rule }: { rule: GrayRule | undefined }) {
   return (
     <>
-      <Field label="For clients with one of these addresses" name="addresses" value={rule?.addresses.join(", ")} placeholder="any address" />
-      <Field label="and with all of these labels" name="labels" value={formatLabels(rule?.labels ?? {})} placeholder="key=value, key=value" />
-      {rule === undefined && <Field label="Name of the gray version" name="gray" value="beta" required />}
+      <Field label={t("For clients with one of these addresses")} name="addresses" value={rule?.addresses.join(", ")} placeholder={t("any address")} />
+      <Field label={t("and with all of these labels")} name="labels" value={formatLabels(rule?.labels ?? {})} placeholder={verbatim("key=value, key=value")} />
+      {rule === undefined && <Field label={t("Name of the gray version")} name="gray" value="beta" required />}
     </>
   );
 }
 
-function ContentEditor({ value, errorLine, onChange }: { value: EditableText; errorLine: number; onChange: (value: EditableText) => void }) {
+function ContentEditor({ value, syntax, errorLine, onChange }: { value: EditableText; syntax: string; errorLine: number; onChange: (value: EditableText) => void }) {
   const picker = useRef<HTMLInputElement>(null);
   const gutter = useRef<HTMLPreElement>(null);
+  const backdrop = useRef<HTMLPreElement>(null);
+  const area = useRef<HTMLTextAreaElement>(null);
+  const highlighted = useHighlighted(value.text, syntax);
+  const followScroll = () => {
+    const { scrollLeft, scrollTop } = area.current!;
+    gutter.current!.scrollTo(0, scrollTop);
+    backdrop.current?.scrollTo(scrollLeft, scrollTop);
+  };
+  useLayoutEffect(followScroll, [highlighted]);
   const [problem, setProblem] = useState("");
   const numbers = value.text.split("\n").map((_, at) => `${at + 1}\n`);
   const load = (input: HTMLInputElement) => {
@@ -164,22 +183,26 @@ function ContentEditor({ value, errorLine, onChange }: { value: EditableText; er
           {errorLine > 0 && <>{numbers.slice(0, errorLine - 1).join("")}<mark>{numbers[errorLine - 1]}</mark></>}
           {numbers.slice(errorLine).join("")}
         </pre>
-        <textarea
-          name="content"
-          aria-label="Content"
-          required
-          spellcheck={false}
-          value={value.text}
-          onInput={(event) => onChange({ ...value, text: event.currentTarget.value })}
-          onScroll={(event) => gutter.current!.scrollTo(0, event.currentTarget.scrollTop)}
-        />
+        <div class="document-layers">
+          {highlighted !== null && <pre ref={backdrop} aria-hidden="true"><div>{highlighted}</div></pre>}
+          <textarea
+            ref={area}
+            name="content"
+            aria-label={t("Content")}
+            required
+            spellcheck={false}
+            value={value.text}
+            onInput={(event) => onChange({ ...value, text: event.currentTarget.value })}
+            onScroll={followScroll}
+          />
+        </div>
       </div>
       <div class="document-encoding">
-        <select name="ending" aria-label="Line endings" value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>
-          {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each}</option>)}
+        <select name="ending" aria-label={t("Line endings")} value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>
+          {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each === "mixed" ? t("mixed") : each}</option>)}
         </select>
-        <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> Byte order mark</label>
-        <button type="button" onClick={() => picker.current!.click()}>Load a file…</button>
+        <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> {t("Byte order mark")}</label>
+        <button type="button" onClick={() => picker.current!.click()}>{t("Load a file…")}</button>
         <input ref={picker} type="file" name="file" hidden onChange={(event) => load(event.currentTarget)} />
       </div>
       {problem !== "" && <p class="bad" role="alert">{problem}</p>}

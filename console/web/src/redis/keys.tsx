@@ -4,17 +4,20 @@ import type { RedisKey } from "../api/schema";
 import { type Column, RowLink } from "../data-table";
 import { bytes, count } from "../format";
 import { link, linkWithParams, setViewParams, useHashLocation } from "../hash-router";
+import { t, tx } from "../i18n";
 import { live, useLive } from "../live";
 import { Facts, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
 import { Search } from "../search";
 import { CursorTable } from "../cursor-table";
+import { CommandLine } from "./command-line";
+import { keyLink, NewKeyDialog } from "./editor";
 import { EvictionDialog, MemoryLimitDialog } from "./settings";
 import { RedisValuePage, ttlOf } from "./value";
 
 const POLL_INTERVAL_MS = 2_000;
 
-/** Browses a database, or shows one key. Links omit empty parameters, so the empty key has its own. */
+/** Browses a database, or shows one key. */
 export function Redis({ number }: { number: number }) {
   useLive();
   const { params } = useHashLocation();
@@ -24,7 +27,7 @@ export function Redis({ number }: { number: number }) {
 }
 
 function Database({ number, search }: { number: number; search: string }) {
-  const [openDialog, setOpenDialog] = useState<"" | "eviction" | "limit">("");
+  const [openDialog, setOpenDialog] = useState<"" | "new" | "eviction" | "limit">("");
   const [epoch, setEpoch] = useState(0);
   const { value: status, problem } = usePolled("redis", redisApi.status, epoch, POLL_INTERVAL_MS);
   const database = status?.databases[number];
@@ -40,26 +43,29 @@ function Database({ number, search }: { number: number; search: string }) {
         <h1>Redis</h1>
         {live.canWrite && (
           <div class="buttons">
-            <button type="button" onClick={() => setOpenDialog("eviction")}>Eviction…</button>
-            {live.session?.namespaces.length === 0 && <button type="button" onClick={() => setOpenDialog("limit")}>Memory limit…</button>}
+            <button type="button" onClick={() => setOpenDialog("eviction")}>{t("Eviction…")}</button>
+            {live.session?.namespaces.length === 0 && <button type="button" onClick={() => setOpenDialog("limit")}>{t("Memory limit…")}</button>}
           </div>
         )}
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      <Tabs titles={Object.fromEntries(tabs.map((each) => [each.number, `Database ${each.number}`]))} current={String(number)} href={(tab) => link("redis", tab)} />
+      <Tabs titles={Object.fromEntries(tabs.map((each) => [each.number, t("Database {number}", { number: each.number })]))} current={String(number)} href={(tab) => link("redis", tab)} />
       {status && database && (
         <>
-          <Facts tiles values={{ Keys: count(database.keys), "With a TTL": count(database.expires), Memory: bytes(database.bytes), Eviction: database.eviction, "All databases": bytes(status.usedBytes), "Memory limit": bytes(status.maxBytes) }} />
+          <Facts tiles values={{ [t("Keys")]: count(database.keys), [t("With a TTL")]: count(database.expires), [t("Memory")]: bytes(database.bytes), [t("Eviction")]: database.eviction, [t("All databases")]: bytes(status.usedBytes), [t("Memory limit")]: bytes(status.maxBytes) }} />
+          <CommandLine key={number} database={number} onReply={refresh} />
           <div class="title toolbar">
-            <p>Search for part of a name, or with a pattern such as <code>stock:*</code></p>
-            <Search label="Find keys" value={search} onInput={(text) => setViewParams({ search: text }, false)} />
-            <button type="button" onClick={refresh}>Refresh</button>
+            <p>{tx("Search for part of a name, or with a pattern such as {code}", { code: <code>stock:*</code> })}</p>
+            <Search label={t("Find keys")} value={search} onInput={(text) => setViewParams({ search: text }, false)} />
+            <button type="button" onClick={refresh}>{t("Refresh")}</button>
+            {live.canWrite && <button type="button" onClick={() => setOpenDialog("new")}>{t("New key…")}</button>}
           </div>
           {database.keys === 0 ? (
-            <p class="panel notice list">No keys. Applications connect with any Redis client, and <code>mainstay redis import</code> copies the keys of a running Redis.</p>
+            <p class="panel notice list">{tx("No keys. Applications connect with any Redis client, and {code} copies the keys of a running Redis.", { code: <code>mainstay redis import</code> })}</p>
           ) : (
             <Keys key={number + "/" + search} database={number} search={search} epoch={epoch} />
           )}
+          {openDialog === "new" && <NewKeyDialog database={number} close={close} />}
           {openDialog === "eviction" && <EvictionDialog database={database} close={close} />}
           {openDialog === "limit" && <MemoryLimitDialog status={status} close={close} />}
         </>
@@ -74,14 +80,14 @@ function Keys({ database, search, epoch }: { database: number; search: string; e
   const pattern = /[*?]/.test(search) ? search : `*${search.replaceAll("[", "\\[")}*`;
   const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, pattern, cursor), epoch);
   const columns: Column<RedisKey>[] = [
-    { title: "Key", kind: "name", cell: (key) => <RowLink href={linkWithParams({ key: key.name, unnamed: key.name === "" ? "true" : "", search }, "redis", String(database))} name={key.name || '""'} /> },
-    { title: "Type", cell: (key) => key.type },
-    { title: "Expires in", kind: "number", cell: ttlOf },
-    { title: "Memory", kind: "number", cell: (key) => bytes(key.bytes) },
+    { title: t("Key"), kind: "name", cell: (key) => <RowLink href={keyLink(database, key.name, search)} name={key.name || '""'} /> },
+    { title: t("Type"), cell: (key) => key.type },
+    { title: t("Expires in"), kind: "number", cell: ttlOf },
+    { title: t("Memory"), kind: "number", cell: (key) => bytes(key.bytes) },
   ];
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
-  const empty = page?.cursor !== undefined ? "No match so far. Next continues the search." : cursors.length > 0 ? "No further keys." : "No key matches the search.";
+  const empty = page?.cursor !== undefined ? t("No match so far. Next continues the search.") : cursors.length > 0 ? t("No further keys.") : t("No key matches the search.");
   return page && <CursorTable page={page} columns={columns} empty={empty} cursors={cursors} setCursors={setCursors} />;
 }

@@ -2024,6 +2024,47 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [redis]
+      operationId: editRedisKey
+      summary: Creates a key, or changes one element or the TTL unless it was changed meanwhile. Requires the OPERATOR or SERVICE role.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/RedisEdit" } } }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}/command:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+    post:
+      tags: [redis]
+      operationId: runRedisCommand
+      summary: Runs one command that neither blocks nor needs a connection. Requires the VIEWER or SERVICE role, and for writes and EVAL the OPERATOR or SERVICE role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [arguments]
+              properties:
+                arguments: { type: array, items: { type: string }, description: 'The command and its arguments, in which `\xNN` stands for one byte. The body may have 256 KiB.' }
+      responses:
+        "200":
+          description: The reply, which may be an error.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisReply" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/redis/databases/{database}/import:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -4154,6 +4195,7 @@ paths:
                 text: { type: string }
                 base64: { type: string, description: Binary data. }
                 version: { type: integer, description: "The expected version of an existing znode, or -1 to update any version or create it.", default: -1 }
+                czxid: { type: integer, format: int64, default: -1, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it." }
                 parents: { type: boolean, description: Creates missing parent znodes., default: false }
                 access: { type: array, items: { type: object }, description: "The ACL, in the format in which a znode is returned. Default: open to all." }
       responses:
@@ -4172,6 +4214,7 @@ paths:
       summary: Deletes a znode. Requires the OPERATOR role.
       parameters:
         - { name: version, in: query, description: "The expected version of the znode itself, or -1 for any version.", schema: { type: integer, minimum: -1, default: -1 } }
+        - { name: czxid, in: query, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it.", schema: { type: integer, format: int64, default: -1 } }
         - { name: all, in: query, description: "Also deletes all descendants, atomically.", schema: { type: boolean, default: false } }
       responses:
         "200":
@@ -5412,6 +5455,19 @@ components:
         dataBytes: { type: integer }
         sessions: { type: integer }
         watches: { type: integer }
+    KeyspaceStats:
+      description: The Redis keys of all namespaces. Those on other nodes may lag.
+      type: object
+      required: [keys, bytes]
+      properties:
+        keys: { type: integer }
+        bytes: { type: integer }
+    ConfigurationStats:
+      description: The documents of all namespaces.
+      type: object
+      required: [documents]
+      properties:
+        documents: { type: integer }
     GatewayStats:
       description: The totals of this node's gateway.
       type: object
@@ -5444,6 +5500,8 @@ components:
             log: { $ref: "#/components/schemas/TopicStats" }
             coordination: { $ref: "#/components/schemas/CoordinationStats" }
             gateway: { $ref: "#/components/schemas/GatewayStats" }
+            keyspace: { $ref: "#/components/schemas/KeyspaceStats" }
+            configuration: { $ref: "#/components/schemas/ConfigurationStats" }
             transactions: { $ref: "#/components/schemas/TransactionStats" }
     Session:
       description: The identity of the caller.
@@ -5794,13 +5852,22 @@ components:
     Service:
       description: A registered service.
       type: object
-      required: [namespace, service, revision, instances, up]
+      required: [namespace, service, revision, instances, up, nacosNames]
       properties:
         namespace: { type: string }
         service: { type: string }
         revision: { type: integer }
         instances: { type: integer }
         up: { type: integer }
+        nacosNames: { type: array, items: { type: string }, description: "Each `GROUP@@name` under which Nacos clients registered it, in their spelling." }
+    NacosInstance:
+      description: The properties of an instance that a Nacos client registered.
+      type: object
+      required: [service, cluster, weight]
+      properties:
+        service: { type: string, description: "`GROUP@@name`, in the client's spelling." }
+        cluster: { type: string }
+        weight: { type: number, description: "The effective weight on the scale of Nacos, whose 1 is the registry's 100." }
     Instance:
       description: A registered instance of a service.
       type: object
@@ -5819,6 +5886,7 @@ components:
         zone: { type: string }
         weight: { type: integer, description: "The effective weight: the override if there is one, otherwise the registered weight." }
         ownWeight: { type: integer, description: The weight that the instance registered with. }
+        nacos: { $ref: "#/components/schemas/NacosInstance" }
         metadata: { $ref: "#/components/schemas/Texts" }
         leaseIntervalMs: { type: integer }
         leaseDurationMs: { type: integer }
@@ -6216,13 +6284,14 @@ components:
     Topic:
       description: "A topic, with the size of one replica of each partition."
       type: object
-      required: [name, partitions, replicationFactor, records, bytes, unavailablePartitions, groups, lag, lagMs]
+      required: [name, partitions, replicationFactor, replicas, records, bytes, unavailablePartitions, groups, lag, lagMs]
       properties:
         name: { type: string }
         partitions: { type: integer }
         records: { type: integer }
         bytes: { type: integer }
         replicationFactor: { type: integer, description: "1, 3 or 5. A cluster with fewer nodes keeps fewer replicas." }
+        replicas: { type: integer, description: The fewest replicas that a partition has. }
         unavailablePartitions: { type: integer, description: "The partitions that count with their last known size, or not at all." }
         groups: { type: integer, description: "Number of consumer groups with an offset in the topic; -1 while unknown." }
         lag: { type: integer, description: "The highest lag of these groups, in records; -1 while unknown." }
@@ -7189,6 +7258,7 @@ components:
         name: { type: string, description: "Truncated after 4 KiB." }
         type: { type: string, enum: [string, hash, list, set, zset, stream] }
         ttlMs: { type: integer, description: "Absent if the key does not expire." }
+        expiresAtMs: { type: integer, description: "The end of the TTL, by the clock of the cluster." }
         bytes: { type: integer }
     RedisKeys:
       description: One step of a scan.
@@ -7197,6 +7267,27 @@ components:
       properties:
         items: { type: array, items: { $ref: "#/components/schemas/RedisKey" } }
         cursor: { type: string, description: "Absent on the last page." }
+    RedisEdit:
+      description: 'One change of a key, of at most 1 MiB. In labels and values, `\xNN` stands for one byte. A field that the change does not use is rejected.'
+      type: object
+      required: [operation, type]
+      properties:
+        operation: { type: string, enum: [create, add, replace, remove, expire], description: "`add`, `replace` and `remove` change one element and keep the TTL. `add` appends to a list or a stream. A string has no `add` or `remove`, and a stream no `replace`." }
+        type: { type: string, enum: [string, hash, list, set, zset, stream] }
+        label: { type: string, description: "The new field of a hash or a stream entry, or the new score." }
+        value: { type: string, description: The new value or member. }
+        oldLabel: { type: string, description: "For `replace` and `remove`: the field, index, score or entry id as it was read." }
+        oldValue: { type: string, description: "For `replace` and `remove`, except in a stream: the whole value as it was read." }
+        ttlMs: { type: integer, minimum: 1, maximum: 3153600000000, description: "For `create` and `expire`. Without it, the key does not expire." }
+        oldExpiresAtMs: { type: integer, description: "For `expire`: the key's `expiresAtMs` as it was read, if it had one." }
+    RedisReply:
+      description: The reply to a command.
+      type: object
+      required: [text, error, truncated]
+      properties:
+        text: { type: string, description: In the layout of redis-cli. }
+        error: { type: boolean }
+        truncated: { type: boolean, description: A reply is truncated after about 64 KiB. }
     RedisElement:
       description: A string, or an element of a collection.
       type: object
