@@ -99,18 +99,11 @@ public final class StatusCommand extends AdminCommand {
     private void printSummary(@Nullable Object overview, HealthSummary health) {
         PrintWriter out = out();
         out.println(
-                "%s is %s, up %s.%s"
+                "%s is %s, up %s."
                         .formatted(
                                 TextTable.text(CliJson.member(overview, "node")),
                                 health.displayState(),
-                                QuantityFormatter.millis(number(overview, "uptimeMs")),
-                                health.problems().isEmpty()
-                                        ? ""
-                                        : " It reports %s:"
-                                                .formatted(
-                                                        QuantityFormatter.groupedPlural(
-                                                                health.problems().size(),
-                                                                "problem"))));
+                                QuantityFormatter.millis(number(overview, "uptimeMs"))));
         for (HealthSummary.Problem problem : health.problems()) {
             out.println();
             out.println("  " + problem.problem() + ".");
