@@ -171,6 +171,7 @@ final class PlacementSimulation implements SimWorkload {
         for (String pending = pendingWork(); !pending.isEmpty(); pending = pendingWork()) {
             SimChecker.require(
                     nowMs() < chaosMs + CONVERGENCE_TIMEOUT_MS, "no convergence: %s", pending);
+            publishPins();
             advance();
         }
         running().forEach(SimNode::checkPayloads);
@@ -184,6 +185,14 @@ final class PlacementSimulation implements SimWorkload {
                 lost.size(),
                 lostTargets,
                 simulation.checker.counts.acknowledged);
+    }
+
+    /// A real pin is a command in `meta`. The simulation sets it outside the log, so a node would
+    /// see it only with the next entry, and an idle cluster has none.
+    private void publishPins() {
+        for (SimNode node : running()) {
+            metas.get(node.id).groups.publish(node.group(0).status().appliedOffset());
+        }
     }
 
     private boolean hasBackgroundLoad() {
