@@ -29,6 +29,7 @@
     <module>domain/registry</module>
     <module>domain/messaging</module>
     <module>domain/coordination</module>
+    <module>domain/kv</module>
     <module>domain/configuration</module>
     <module>domain/gateway</module>
     <module>domain/transactions</module>
@@ -57,6 +58,9 @@
     <module>head/stomp</module>
     <module>head/mqtt</module>
     <module>head/zookeeper</module>
+    <module>head/etcd</module>
+    <module>head/consul</module>
+    <module>head/dns</module>
     <module>head/gateway</module>
     <module>head/rabbitmq</module>
     <module>head/dtm</module>
@@ -319,12 +323,16 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-messaging</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-eureka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-zookeeper</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-consul</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-dns</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp10</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-openwire</artifactId><version>${project.version}</version></dependency>

@@ -36,7 +36,11 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-stomp</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-mqtt</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-zookeeper</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-etcd</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-consul</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-dns</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kv</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rabbitmq</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-kafka</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-dtm</artifactId></dependency>
