@@ -20,7 +20,7 @@ import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.StringValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

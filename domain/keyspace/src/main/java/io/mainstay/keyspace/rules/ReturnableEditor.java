@@ -10,8 +10,8 @@ import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.keyspace.view.collection.CountedTree;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 
 import org.jspecify.annotations.Nullable;
 

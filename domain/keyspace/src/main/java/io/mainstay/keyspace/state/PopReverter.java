@@ -12,7 +12,7 @@ import io.mainstay.keyspace.view.ReturnableIndex;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 /// Returns popped elements to their key, because no client has received them. They are dropped if
 /// the key has another type by now.

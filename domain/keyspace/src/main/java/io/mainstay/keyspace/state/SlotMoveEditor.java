@@ -16,7 +16,7 @@ import io.mainstay.keyspace.view.NamespaceData;
 import io.mainstay.keyspace.view.ScriptCache;
 import io.mainstay.keyspace.view.SlotClaim;
 import io.mainstay.keyspace.view.SlotClaim.StagedImport;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

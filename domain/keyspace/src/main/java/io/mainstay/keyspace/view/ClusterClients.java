@@ -2,7 +2,7 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.Weighted;
 
 import org.jspecify.annotations.Nullable;
 

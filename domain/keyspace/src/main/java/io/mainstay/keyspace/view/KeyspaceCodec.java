@@ -3,7 +3,7 @@ package io.mainstay.keyspace.view;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.PersistentMap;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 /// A list, whose left end is at index 0.
 public record ListValue(CountedTree<Blob> elements) implements Value {

@@ -1,6 +1,6 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import java.util.Arrays;
 

@@ -2,9 +2,9 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.KeyHasher;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.Weighted;
 
 import org.jspecify.annotations.Nullable;
 

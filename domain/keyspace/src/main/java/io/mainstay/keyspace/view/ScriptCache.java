@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.CountedTree;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.view;
 
 import io.mainstay.keyspace.view.collection.PackedBytes;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.Weighted;
 
 import java.util.Arrays;
 

@@ -1,6 +1,6 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.Weighted;
 
 /// The ID of a stream entry. Both parts are unsigned.
 public record StreamId(long ms, long sequence) implements Comparable<StreamId>, Weighted {

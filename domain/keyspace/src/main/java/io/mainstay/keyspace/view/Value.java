@@ -1,6 +1,6 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.Weighted;
 
 /// The value of a key.
 public sealed interface Value extends Weighted

@@ -18,7 +18,7 @@ import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.Blob;
 import io.mainstay.keyspace.view.ListValue;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.Arrays;

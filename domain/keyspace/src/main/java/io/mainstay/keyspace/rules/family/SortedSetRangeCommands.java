@@ -15,7 +15,7 @@ import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import java.util.Arrays;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -10,8 +10,8 @@ import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.keyspace.view.collection.CountedTree;
-import io.mainstay.keyspace.view.collection.Weighted;
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 
 import java.util.Objects;
 import java.util.function.Function;

@@ -13,7 +13,7 @@ import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.StringValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.MemberMap;
 
 import java.util.ArrayList;

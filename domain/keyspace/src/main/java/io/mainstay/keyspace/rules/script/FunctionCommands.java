@@ -21,7 +21,7 @@ import io.mainstay.keyspace.rules.family.Replies;
 import io.mainstay.keyspace.rules.rdb.RdbReader;
 import io.mainstay.keyspace.rules.rdb.RdbWriter;
 import io.mainstay.keyspace.view.FunctionLibrary;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.lua.compiler.LuaPrototype;
 
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.CommandException;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.FunctionLibrary;
-import io.mainstay.keyspace.view.collection.CountedTree;
+import io.mainstay.common.collection.CountedTree;
 
 import java.util.List;
 import java.util.Locale;

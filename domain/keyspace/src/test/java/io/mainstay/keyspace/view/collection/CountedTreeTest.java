@@ -1,5 +1,7 @@
 package io.mainstay.keyspace.view.collection;
 
+import io.mainstay.common.collection.Weighted;
+import io.mainstay.common.collection.CountedTree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.mainstay.keyspace.view.collection;
+package io.mainstay.common.collection;
 
 /// An object that counts towards the memory limit.
 public interface Weighted {

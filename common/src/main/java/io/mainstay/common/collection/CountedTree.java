@@ -1,4 +1,4 @@
-package io.mainstay.keyspace.view.collection;
+package io.mainstay.common.collection;
 
 import org.jspecify.annotations.Nullable;
 

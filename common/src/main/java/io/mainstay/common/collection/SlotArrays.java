@@ -1,17 +1,17 @@
-package io.mainstay.keyspace.view.collection;
+package io.mainstay.common.collection;
 
 /// Copy-on-write updates of a node's array.
-final class SlotArrays {
+public final class SlotArrays {
 
     private SlotArrays() {}
 
-    static Object[] replace(Object[] slots, int at, Object slot) {
+    public static Object[] replace(Object[] slots, int at, Object slot) {
         Object[] copy = slots.clone();
         copy[at] = slot;
         return copy;
     }
 
-    static Object[] insert(Object[] slots, int at, Object slot) {
+    public static Object[] insert(Object[] slots, int at, Object slot) {
         Object[] copy = new Object[slots.length + 1];
         System.arraycopy(slots, 0, copy, 0, at);
         copy[at] = slot;
@@ -19,7 +19,7 @@ final class SlotArrays {
         return copy;
     }
 
-    static Object[] remove(Object[] slots, int from, int to) {
+    public static Object[] remove(Object[] slots, int from, int to) {
         Object[] copy = new Object[slots.length - (to - from)];
         System.arraycopy(slots, 0, copy, 0, from);
         System.arraycopy(slots, to, copy, from, slots.length - to);
