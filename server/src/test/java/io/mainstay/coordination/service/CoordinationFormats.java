@@ -1,6 +1,7 @@
 package io.mainstay.coordination.service;
 
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.SessionHeartbeatResponse;
 import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.util.List;
 public final class CoordinationFormats {
 
     public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS =
-            SessionHeartbeatResponse.rpcType(1);
+            SessionHeartbeatResponse.rpcType(RpcMethod.Numbers.COORDINATION_HEARTBEATS);
 
     public static final List<GoldenFormat<?>> ALL =
             List.of(

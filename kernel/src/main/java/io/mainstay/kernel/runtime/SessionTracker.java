@@ -1,7 +1,8 @@
-package io.mainstay.coordination.service;
+package io.mainstay.kernel.runtime;
 
-import io.mainstay.coordination.api.SessionView;
-import io.mainstay.coordination.state.CoordinationMachine;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.stream.Stream;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -28,9 +29,9 @@ import java.util.function.Consumer;
 ///   later leader restarts the full timeout of every session.
 /// - An expiry check either sees the heartbeat, or marks the session as expiring before the
 ///   heartbeat's liveness check.
-final class SessionTracker {
+public final class SessionTracker {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SessionTracker.class);
+    
 
     /// A heartbeat that is unconfirmed after this time fails, so that its client tries another
     /// node. Longer than a leader election takes.
@@ -43,11 +44,11 @@ final class SessionTracker {
     private static final int MAX_TICKS_BETWEEN_CHECKS = 5;
 
     private final Clock time;
-    private final CoordinationMachine machine;
+    private final Sessions table;
     private final RaftGroup group;
     private final PeerRpc rpc;
     private final RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc;
-    private final SessionCloser closer;
+    
     private final SessionExpiryClock expiryClock = new SessionExpiryClock();
     private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats =
             new ConcurrentLinkedQueue<>();
@@ -60,33 +61,39 @@ final class SessionTracker {
 
     private volatile int leadingTerm = -1;
 
-    /// The term for which the expiry clock was started. Ticker thread only.
-    private int trackedTerm = -1;
+    /// The term for which the expiry clock was started. Written by the ticker thread.
+private volatile int trackedTerm = -1;
 
     /// Ticker thread only.
     private int ticks;
 
-    /// @param done receives whether the session is alive
-    private record PendingHeartbeat(long session, long receivedNanos, Consumer<Boolean> done) {}
+    
+    private record PendingHeartbeat(long session, long receivedNanos, Consumer<Liveness> done) {}
 
-    /// Proposes the command that closes a session.
-    interface SessionCloser {
-        void close(SessionView session, Runnable done);
-    }
+    /// The result of a heartbeat.
+public enum Liveness { ALIVE, ENDED,
+/// No leader has confirmed the heartbeat in time. The session may be alive.
+UNCONFIRMED }
 
-    SessionTracker(
-            Clock time,
-            CoordinationMachine machine,
-            RaftGroup group,
-            PeerRpc rpc,
-            RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc,
-            SessionCloser closer) {
+/// The published sessions of a state machine. Called on any thread.
+public interface Sessions {
+boolean contains(long session);
+
+int count();
+
+Stream<TrackedSession> stream();
+
+/// Proposes, as the leader, the command that ends a session. Runs `done` after any result.
+void expire(TrackedSession session, Runnable done);
+}
+
+/// @param rpcNumber the number of the call that forwards heartbeats
+public SessionTracker(Clock time, Sessions table, RaftGroup group, PeerRpc rpc, int rpcNumber) {
         this.time = time;
-        this.machine = machine;
+        this.table = table;
         this.group = group;
         this.rpc = rpc;
-        this.heartbeatRpc = heartbeatRpc;
-        this.closer = closer;
+        this.heartbeatRpc = SessionHeartbeatResponse.rpcType(rpcNumber);
         rpc.serve(heartbeatRpc, (node, sessions, done) -> onForwardedHeartbeats(sessions, done));
         group.addListener(
                 new RaftGroup.LeadershipListener() {
@@ -102,23 +109,26 @@ final class SessionTracker {
                 });
     }
 
-    boolean isLeader() {
+    public boolean isLeader() {
         return leadingTerm >= 0;
     }
 
     /// Records activity of a session. Callable from any thread.
-    void touch(long session) {
+    public void touch(long session) {
         // Ignore unknown ids, so that untrusted clients cannot fill the map.
-        if (machine.session(session) != null) {
+        if (table.contains(session)) {
             expiryClock.touch(session, time.nanoTime());
         }
     }
 
-    /// See [io.mainstay.coordination.api.Coordination#heartbeat].
-    void heartbeat(long session, Consumer<Boolean> done) {
+    /// Returns the time since a session's last heartbeat. Meaningful only on the leader.
+public long idleMs(long session) { return trackedTerm == leadingTerm ? expiryClock.idleMs(session, time.nanoTime()) : 0; }
+
+/// Restarts a session's timeout. Calls `done` once, on any thread.
+public void heartbeat(long session, Consumer<Liveness> done) {
         touch(session);
         if (isLeader() && group.status().voters().size() == 1) {
-            done.accept(isAlive(session));
+            done.accept(liveness(isAlive(session)));
         } else {
             heartbeats.add(new PendingHeartbeat(session, time.nanoTime(), done));
         }
@@ -126,10 +136,13 @@ final class SessionTracker {
 
     private synchronized boolean isAlive(long session) {
         // The order matters: the expiring mark is removed only after the session is gone.
-        return !expiring.containsKey(session) && machine.session(session) != null;
+        return !expiring.containsKey(session) && table.contains(session);
     }
 
-    void tick(long now) {
+    private static Liveness liveness(boolean isAlive) { return isAlive ? Liveness.ALIVE : Liveness.ENDED; }
+
+/// Confirms heartbeats and expires sessions. One thread calls it about every 100 ms.
+public void tick(long now) {
         List<PendingHeartbeat> batch = new ArrayList<>();
         for (PendingHeartbeat heartbeat = heartbeats.poll();
                 heartbeat != null;
@@ -151,31 +164,27 @@ final class SessionTracker {
                     term,
                     () ->
                             batch.forEach(
-                                    heartbeat -> heartbeat.done.accept(isAlive(heartbeat.session))),
+                                    heartbeat -> heartbeat.done.accept(liveness(isAlive(heartbeat.session)))),
                     () -> retryOrFail(batch));
         }
-        int ticksPerCheck = 1 + machine.sessions().size() / SESSIONS_PER_TICK;
+        int ticksPerCheck = 1 + table.count() / SESSIONS_PER_TICK;
         if (++ticks % Math.min(ticksPerCheck, MAX_TICKS_BETWEEN_CHECKS) != 0) {
             return;
         }
-        for (SessionView session : markExpired(now)) {
-            LOG.info(
-                    "Session 0x{} expired: no heartbeat for {} ms",
-                    Long.toHexString(session.id()),
-                    session.timeoutMs());
-            closer.close(session, () -> expiring.remove(session.id()));
+        for (TrackedSession session : markExpired(now)) {
+            table.expire(session, () -> expiring.remove(session.id()));
         }
     }
 
-    private synchronized List<SessionView> markExpired(long now) {
-        List<SessionView> expired =
-                new ArrayList<>(expiryClock.findExpired(now, machine.sessions()));
+    private synchronized List<TrackedSession> markExpired(long now) {
+        List<TrackedSession> expired =
+                new ArrayList<>(expiryClock.findExpired(now, table::stream));
         expired.removeIf(session -> expiring.putIfAbsent(session.id(), true) != null);
         expiredCount += expired.size();
         return expired;
     }
 
-    synchronized long expiredCount() {
+    public synchronized long expiredCount() {
         return expiredCount;
     }
 
@@ -210,11 +219,11 @@ final class SessionTracker {
             List<PendingHeartbeat> batch, Optional<SessionHeartbeatResponse> response) {
         if (response.isEmpty() || !response.get().fromLeader()) {
             retryOrFail(batch);
-        } else {
+        } else { Set<Long> ended = new HashSet<>(response.get().ended());
             batch.forEach(
                     heartbeat ->
                             heartbeat.done.accept(
-                                    !response.get().ended().contains(heartbeat.session)));
+                                    liveness(!ended.contains(heartbeat.session))));
         }
     }
 
@@ -223,7 +232,7 @@ final class SessionTracker {
             if (time.nanoTime() - heartbeat.receivedNanos < HEARTBEAT_TIMEOUT_NANOS) {
                 heartbeats.add(heartbeat);
             } else {
-                heartbeat.done.accept(false);
+                heartbeat.done.accept(Liveness.UNCONFIRMED);
             }
         }
     }

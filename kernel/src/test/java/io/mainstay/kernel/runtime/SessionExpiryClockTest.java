@@ -1,8 +1,7 @@
-package io.mainstay.coordination.service;
+package io.mainstay.kernel.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.api.SessionView;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,12 +9,12 @@ import java.util.List;
 
 class SessionExpiryClockTest {
 
-    private static final SessionView ONE = new SessionView(1, 4_000, 1, "default");
-    private static final SessionView TWO = new SessionView(2, 4_000, 1, "default");
+    private static final TrackedSession ONE = new TrackedSession(1, 4_000, 1);
+    private static final TrackedSession TWO = new TrackedSession(2, 4_000, 1);
     private final SessionExpiryClock clock = new SessionExpiryClock();
 
-    private List<SessionView> expiredAt(long ms) {
-        return clock.findExpired(ms * 1_000_000, List.of(TWO, ONE));
+    private List<TrackedSession> expiredAt(long ms) {
+        return clock.findExpired(ms * 1_000_000, List.of(TWO, ONE)::stream);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.mainstay.coordination.service;
+package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -12,7 +12,7 @@ import java.util.List;
 ///
 /// @param fromLeader whether the responding node confirmed that it is the leader
 /// @param ended the sessions that have ended or are being expired
-record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
+public record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 
     static final SessionHeartbeatResponse NOT_LEADER =
             new SessionHeartbeatResponse(false, List.of());
@@ -62,11 +62,9 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 
     /// Returns the RPC that forwards heartbeats. A lost request is harmless, because clients send
     /// three heartbeats per session timeout.
-    ///
-    /// @param tree the tree number
-    static RpcMethod<List<Long>, SessionHeartbeatResponse> rpcType(int tree) {
+    public static RpcMethod<List<Long>, SessionHeartbeatResponse> rpcType(int number) {
         return new RpcMethod<>(
-                RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1,
+                number,
                 TIMEOUT_MS,
                 REQUEST_CODEC,
                 RESPONSE_CODEC);

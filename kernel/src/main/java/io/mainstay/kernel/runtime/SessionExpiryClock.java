@@ -1,6 +1,7 @@
-package io.mainstay.coordination.service;
+package io.mainstay.kernel.runtime;
 
-import io.mainstay.coordination.api.SessionView;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 /// This state is not replicated. A new leader restarts the full timeout of every session, and a
 /// leader that was paused extends all timeouts by the pause.
 ///
-/// Any thread may call [#touch]. The other methods are confined to the ticker thread.
+/// Any thread may call [#touch] and [#idleMs]. The other methods are confined to the ticker thread.
 final class SessionExpiryClock {
 
     /// A longer gap between ticks counts as a process pause, during which no heartbeat could be
@@ -49,7 +50,9 @@ final class SessionExpiryClock {
         }
     }
 
-    /// Returns and clears the sessions touched since the last call. Used on followers.
+    long idleMs(long session, long now) { LastHeartbeat last = lastHeartbeats.get(session); return last == null ? 0 : Math.max(0, now - last.atNanos) / NANOS_PER_MS; }
+
+/// Returns and clears the sessions touched since the last call. Used on followers.
     List<Long> drainTouched() {
         List<Long> sessions = List.copyOf(lastHeartbeats.keySet());
         sessions.forEach(lastHeartbeats::remove);
@@ -64,14 +67,14 @@ final class SessionExpiryClock {
 
     /// Returns the expired sessions, sorted by id. A session is returned again on each call until
     /// it is closed.
-    List<SessionView> findExpired(long now, Collection<SessionView> sessions) {
+    List<TrackedSession> findExpired(long now, Supplier<Stream<TrackedSession>> sessions) {
         long pause = now - lastTick;
         lastTick = now;
         if (pause > PAUSE_NANOS) {
             lastHeartbeats.values().forEach(one -> one.atNanos += pause);
         }
-        List<SessionView> expired = new ArrayList<>();
-        for (SessionView session : sessions) {
+        List<TrackedSession> expired = new ArrayList<>();
+        int count = 0; for (var each = sessions.get().iterator(); each.hasNext(); count++) { TrackedSession session = each.next();
             LastHeartbeat last =
                     lastHeartbeats.computeIfAbsent(session.id(), none -> new LastHeartbeat(now));
             if (last.generation != session.generation()) {
@@ -82,13 +85,13 @@ final class SessionExpiryClock {
                 expired.add(session);
             }
         }
-        if (lastHeartbeats.size() > 2 * sessions.size() + 64) {
+        if (lastHeartbeats.size() > 2 * count + 64) {
             // Use a set, because retainAll looks up every key.
             lastHeartbeats
                     .keySet()
-                    .retainAll(sessions.stream().map(SessionView::id).collect(Collectors.toSet()));
+                    .retainAll(sessions.get().map(TrackedSession::id).collect(Collectors.toSet()));
         }
-        expired.sort(Comparator.comparingLong(SessionView::id));
+        expired.sort(Comparator.comparingLong(TrackedSession::id));
         return expired;
     }
 }
