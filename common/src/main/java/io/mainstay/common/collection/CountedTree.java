@@ -278,6 +278,15 @@ public final class CountedTree<E extends Weighted> implements Weighted, Iterable
         return elements;
     }
 
+    public List<E> asList() {
+        return subList(0, size);
+    }
+
+    /// Like [#slice], but returns a view.
+    public List<E> subList(int from, int to) {
+        return from >= to ? List.of() : new CountedTreeRange<>(this, from, to);
+    }
+
     private void collect(int from, int to, List<E> elements) {
         if (isLeaf) {
             for (int i = Math.max(0, from); i < Math.min(size, to); i++) {

@@ -92,6 +92,11 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Watches of ZooKeeper clients, about 130 bytes each plus the path"),
+    KV_WATCHES(
+            "kv-watches",
+            Branch.BUFFERS,
+            8,
+            "Watches of etcd and Consul keys, about 700 bytes each"),
     REDIS_COMMANDS(
             "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
     REDIS_SUBSCRIPTIONS("redis-subscriptions", Branch.BUFFERS, 16, "Channels and patterns"),

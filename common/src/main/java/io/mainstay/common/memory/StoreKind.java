@@ -9,6 +9,8 @@ public enum StoreKind {
     KEYS("keys", "Redis keys", 1, ""),
     ZNODES("znodes", "znodes", 3, "coordination.max-tree-bytes"),
     LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
+    KV("kv", "etcd and Consul keys", 4, "kv.max-bytes"),
+    KV_HISTORY("kvHistory", "past revisions of etcd and Consul keys", 16, "kv.history-bytes"),
     QUEUES("queues", "queues, exchanges and bindings", 1, ""),
     TOPICS("topics", "topics, partitions and consumer groups", 1, ""),
     PRODUCERS("producers", "Kafka producers and transactional ids", 1, ""),

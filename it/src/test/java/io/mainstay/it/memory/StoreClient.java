@@ -55,6 +55,8 @@ interface StoreClient extends AutoCloseable {
                                     MqttClient.generateClientId(),
                                     new MemoryPersistence()));
             case DOCUMENT_HISTORY,
+                    KV,
+                    KV_HISTORY,
                     LOCKS,
                     QUEUES,
                     TOPICS,

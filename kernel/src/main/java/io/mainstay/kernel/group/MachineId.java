@@ -69,6 +69,8 @@ public enum MachineId {
     KEY_DIRECTORY(50, FormatLevel.V0_4),
     /// The shard of each registry slot; in `meta`.
     REGISTRY_SHARDS(41, FormatLevel.V0_4),
+    /// The keys and leases of etcd and Consul; in the first services group.
+    KV(42, FormatLevel.V0_4),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

@@ -45,6 +45,9 @@ public record RpcMethod<Q, A>(
         /// The first of eight consecutive numbers, one for each tree.
         public static final int COORDINATION_HEARTBEATS = 40;
 
+        public static final int KV_KEEP_ALIVES = 30;
+        public static final int KV_LEASE_IDLE_TIME = 31;
+
         public static final int MESSAGING_STATS = 50;
         public static final int MESSAGING_TOPOLOGY = 51;
         public static final int MESSAGING_REPLY = 52;

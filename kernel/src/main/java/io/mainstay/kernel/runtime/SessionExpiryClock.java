@@ -1,14 +1,12 @@
 package io.mainstay.kernel.runtime;
 
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds the sessions whose timeout has passed. Does no I/O; callers pass the time in monotonic
 /// nanoseconds.
@@ -50,9 +48,12 @@ final class SessionExpiryClock {
         }
     }
 
-    long idleMs(long session, long now) { LastHeartbeat last = lastHeartbeats.get(session); return last == null ? 0 : Math.max(0, now - last.atNanos) / NANOS_PER_MS; }
+    long idleMs(long session, long now) {
+        LastHeartbeat last = lastHeartbeats.get(session);
+        return last == null ? 0 : Math.max(0, now - last.atNanos) / NANOS_PER_MS;
+    }
 
-/// Returns and clears the sessions touched since the last call. Used on followers.
+    /// Returns and clears the sessions touched since the last call. Used on followers.
     List<Long> drainTouched() {
         List<Long> sessions = List.copyOf(lastHeartbeats.keySet());
         sessions.forEach(lastHeartbeats::remove);
@@ -74,7 +75,9 @@ final class SessionExpiryClock {
             lastHeartbeats.values().forEach(one -> one.atNanos += pause);
         }
         List<TrackedSession> expired = new ArrayList<>();
-        int count = 0; for (var each = sessions.get().iterator(); each.hasNext(); count++) { TrackedSession session = each.next();
+        int count = 0;
+        for (var each = sessions.get().iterator(); each.hasNext(); count++) {
+            TrackedSession session = each.next();
             LastHeartbeat last =
                     lastHeartbeats.computeIfAbsent(session.id(), none -> new LastHeartbeat(now));
             if (last.generation != session.generation()) {

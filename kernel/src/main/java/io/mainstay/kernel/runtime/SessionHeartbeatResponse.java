@@ -63,10 +63,6 @@ public record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
     /// Returns the RPC that forwards heartbeats. A lost request is harmless, because clients send
     /// three heartbeats per session timeout.
     public static RpcMethod<List<Long>, SessionHeartbeatResponse> rpcType(int number) {
-        return new RpcMethod<>(
-                number,
-                TIMEOUT_MS,
-                REQUEST_CODEC,
-                RESPONSE_CODEC);
+        return new RpcMethod<>(number, TIMEOUT_MS, REQUEST_CODEC, RESPONSE_CODEC);
     }
 }

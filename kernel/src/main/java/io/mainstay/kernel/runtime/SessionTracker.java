@@ -1,23 +1,20 @@
 package io.mainstay.kernel.runtime;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.stream.Stream;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Expires sessions while this node leads their raft group. On a follower, forwards the session
 /// heartbeats to the leader.
@@ -30,8 +27,6 @@ import java.util.function.Consumer;
 /// - An expiry check either sees the heartbeat, or marks the session as expiring before the
 ///   heartbeat's liveness check.
 public final class SessionTracker {
-
-    
 
     /// A heartbeat that is unconfirmed after this time fails, so that its client tries another
     /// node. Longer than a leader election takes.
@@ -48,7 +43,7 @@ public final class SessionTracker {
     private final RaftGroup group;
     private final PeerRpc rpc;
     private final RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc;
-    
+
     private final SessionExpiryClock expiryClock = new SessionExpiryClock();
     private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats =
             new ConcurrentLinkedQueue<>();
@@ -62,33 +57,35 @@ public final class SessionTracker {
     private volatile int leadingTerm = -1;
 
     /// The term for which the expiry clock was started. Written by the ticker thread.
-private volatile int trackedTerm = -1;
+    private volatile int trackedTerm = -1;
 
     /// Ticker thread only.
     private int ticks;
 
-    
     private record PendingHeartbeat(long session, long receivedNanos, Consumer<Liveness> done) {}
 
     /// The result of a heartbeat.
-public enum Liveness { ALIVE, ENDED,
-/// No leader has confirmed the heartbeat in time. The session may be alive.
-UNCONFIRMED }
+    public enum Liveness {
+        ALIVE,
+        ENDED,
+        /// No leader has confirmed the heartbeat in time. The session may be alive.
+        UNCONFIRMED
+    }
 
-/// The published sessions of a state machine. Called on any thread.
-public interface Sessions {
-boolean contains(long session);
+    /// The published sessions of a state machine. Called on any thread.
+    public interface Sessions {
+        boolean contains(long session);
 
-int count();
+        int count();
 
-Stream<TrackedSession> stream();
+        Stream<TrackedSession> stream();
 
-/// Proposes, as the leader, the command that ends a session. Runs `done` after any result.
-void expire(TrackedSession session, Runnable done);
-}
+        /// Proposes, as the leader, the command that ends a session. Runs `done` after any result.
+        void expire(TrackedSession session, Runnable done);
+    }
 
-/// @param rpcNumber the number of the call that forwards heartbeats
-public SessionTracker(Clock time, Sessions table, RaftGroup group, PeerRpc rpc, int rpcNumber) {
+    /// @param rpcNumber the number of the call that forwards heartbeats
+    public SessionTracker(Clock time, Sessions table, RaftGroup group, PeerRpc rpc, int rpcNumber) {
         this.time = time;
         this.table = table;
         this.group = group;
@@ -122,10 +119,12 @@ public SessionTracker(Clock time, Sessions table, RaftGroup group, PeerRpc rpc, 
     }
 
     /// Returns the time since a session's last heartbeat. Meaningful only on the leader.
-public long idleMs(long session) { return trackedTerm == leadingTerm ? expiryClock.idleMs(session, time.nanoTime()) : 0; }
+    public long idleMs(long session) {
+        return trackedTerm == leadingTerm ? expiryClock.idleMs(session, time.nanoTime()) : 0;
+    }
 
-/// Restarts a session's timeout. Calls `done` once, on any thread.
-public void heartbeat(long session, Consumer<Liveness> done) {
+    /// Restarts a session's timeout. Calls `done` once, on any thread.
+    public void heartbeat(long session, Consumer<Liveness> done) {
         touch(session);
         if (isLeader() && group.status().voters().size() == 1) {
             done.accept(liveness(isAlive(session)));
@@ -139,10 +138,12 @@ public void heartbeat(long session, Consumer<Liveness> done) {
         return !expiring.containsKey(session) && table.contains(session);
     }
 
-    private static Liveness liveness(boolean isAlive) { return isAlive ? Liveness.ALIVE : Liveness.ENDED; }
+    private static Liveness liveness(boolean isAlive) {
+        return isAlive ? Liveness.ALIVE : Liveness.ENDED;
+    }
 
-/// Confirms heartbeats and expires sessions. One thread calls it about every 100 ms.
-public void tick(long now) {
+    /// Confirms heartbeats and expires sessions. One thread calls it about every 100 ms.
+    public void tick(long now) {
         List<PendingHeartbeat> batch = new ArrayList<>();
         for (PendingHeartbeat heartbeat = heartbeats.poll();
                 heartbeat != null;
@@ -164,7 +165,9 @@ public void tick(long now) {
                     term,
                     () ->
                             batch.forEach(
-                                    heartbeat -> heartbeat.done.accept(liveness(isAlive(heartbeat.session)))),
+                                    heartbeat ->
+                                            heartbeat.done.accept(
+                                                    liveness(isAlive(heartbeat.session)))),
                     () -> retryOrFail(batch));
         }
         int ticksPerCheck = 1 + table.count() / SESSIONS_PER_TICK;
@@ -177,8 +180,7 @@ public void tick(long now) {
     }
 
     private synchronized List<TrackedSession> markExpired(long now) {
-        List<TrackedSession> expired =
-                new ArrayList<>(expiryClock.findExpired(now, table::stream));
+        List<TrackedSession> expired = new ArrayList<>(expiryClock.findExpired(now, table::stream));
         expired.removeIf(session -> expiring.putIfAbsent(session.id(), true) != null);
         expiredCount += expired.size();
         return expired;
@@ -219,11 +221,11 @@ public void tick(long now) {
             List<PendingHeartbeat> batch, Optional<SessionHeartbeatResponse> response) {
         if (response.isEmpty() || !response.get().fromLeader()) {
             retryOrFail(batch);
-        } else { Set<Long> ended = new HashSet<>(response.get().ended());
+        } else {
+            Set<Long> ended = new HashSet<>(response.get().ended());
             batch.forEach(
                     heartbeat ->
-                            heartbeat.done.accept(
-                                    liveness(!ended.contains(heartbeat.session))));
+                            heartbeat.done.accept(liveness(!ended.contains(heartbeat.session))));
         }
     }
 

@@ -2,7 +2,6 @@ package io.mainstay.kernel.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-
 import org.junit.jupiter.api.Test;
 
 import java.util.List;

@@ -138,6 +138,7 @@ public final class MemoryMonitor {
     List<String> storesNearLimit() {
         return memory.stores().stream()
                 .filter(store -> store.kind() != StoreKind.DOCUMENT_HISTORY)
+                .filter(store -> store.kind() != StoreKind.KV_HISTORY)
                 .filter(store -> store.isLimitShared() && percentOf(store) >= WARNING_PERCENT)
                 .map(
                         store ->

@@ -30,6 +30,7 @@ import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.table.TablesDomain;
 import io.mainstay.keyspace.service.KeyspaceDomain;
+import io.mainstay.kv.service.KvDomain;
 import io.mainstay.messaging.service.MessagingDomain;
 import io.mainstay.messaging.service.MqttDomain;
 import io.mainstay.registry.service.RegistryDomain;
@@ -60,6 +61,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             RocketMqDomain.factory(),
                             CoordinationDomain.factory(),
                             ConfigurationDomain.factory(),
+                            KvDomain.factory(),
                             KeyspaceDomain.factory(),
                             GatewayDomain.factory(),
                             TransactionDomain.factory()),

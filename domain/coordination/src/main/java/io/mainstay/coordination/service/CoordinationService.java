@@ -1,6 +1,5 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.Result;
@@ -38,9 +37,10 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.kernel.runtime.SessionTracker;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.SessionTracker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
@@ -152,7 +152,12 @@ public final class CoordinationService implements Coordination {
         this.caches = new SharedCacheService(this, platform.clock(), platform.random());
         this.sweeper = new ZnodeSweeper(state, group, this::proposeAsLeader);
         this.sessionTracker =
-                new SessionTracker(platform.clock(), new TreeSessions(machine, this::proposeAsLeader), group, rpc, RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1);
+                new SessionTracker(
+                        platform.clock(),
+                        new TreeSessions(machine, this::proposeAsLeader),
+                        group,
+                        rpc,
+                        RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1);
     }
 
     private CoordinationService(CoordinationService base, String namespace) {
@@ -390,7 +395,8 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public void heartbeat(long session, Consumer<Boolean> done) {
-        sessionTracker.heartbeat(session, liveness -> done.accept(liveness == SessionTracker.Liveness.ALIVE));
+        sessionTracker.heartbeat(
+                session, liveness -> done.accept(liveness == SessionTracker.Liveness.ALIVE));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.rules;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.BlockingWait;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.ChannelReceivers;
@@ -17,7 +18,6 @@ import io.mainstay.keyspace.view.PoppedElements;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

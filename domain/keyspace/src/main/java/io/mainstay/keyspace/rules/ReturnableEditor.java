@@ -1,5 +1,7 @@
 package io.mainstay.keyspace.rules;
 
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.view.Blob;
 import io.mainstay.keyspace.view.ListValue;
@@ -10,8 +12,6 @@ import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.common.collection.CountedTree;
-import io.mainstay.common.collection.Weighted;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.state;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Execution;
@@ -12,7 +13,6 @@ import io.mainstay.keyspace.view.ReturnableIndex;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
 
 /// Returns popped elements to their key, because no client has received them. They are dropped if
 /// the key has another type by now.

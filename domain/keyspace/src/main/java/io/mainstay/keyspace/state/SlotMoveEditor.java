@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.state;
 
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.HashSlots;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
@@ -16,7 +17,6 @@ import io.mainstay.keyspace.view.NamespaceData;
 import io.mainstay.keyspace.view.ScriptCache;
 import io.mainstay.keyspace.view.SlotClaim;
 import io.mainstay.keyspace.view.SlotClaim.StagedImport;
-import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

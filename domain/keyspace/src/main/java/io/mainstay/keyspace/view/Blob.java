@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.PackedBytes;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.view.collection.PackedBytes;
 
 /// An element of a list, or a chunk of a long string.
 public final class Blob implements Weighted {

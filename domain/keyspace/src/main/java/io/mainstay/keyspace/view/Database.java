@@ -1,9 +1,9 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.collection.CountedTree;
-import io.mainstay.keyspace.view.collection.HashTrie;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.keyspace.view.collection.HashTrie;
 
 import org.jspecify.annotations.Nullable;
 

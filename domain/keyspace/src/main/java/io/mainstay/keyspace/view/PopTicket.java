@@ -4,9 +4,9 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.collection.Weighted;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.view.collection.KeyHasher;
-import io.mainstay.common.collection.Weighted;
 
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,8 +3,8 @@ package io.mainstay.keyspace.view;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.collection.CountedTree;
-import io.mainstay.keyspace.view.collection.KeyHasher;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.view.collection.KeyHasher;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.view.collection.PackedBytes;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.view.collection.PackedBytes;
 
 import java.util.Arrays;
 

@@ -1,8 +1,8 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.common.collection.CountedTree;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.api.Bytes;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.mainstay.keyspace.view;
 
-import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.common.collection.CountedTree;
+import io.mainstay.keyspace.api.Bytes;
 
 import org.jspecify.annotations.Nullable;
 

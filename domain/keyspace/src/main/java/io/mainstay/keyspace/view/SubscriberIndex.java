@@ -2,9 +2,9 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
-import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.common.collection.CountedTree;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.api.SubscriptionKind;
 
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.common.collection.CountedTree;
+import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 import io.mainstay.keyspace.view.collection.Keyed;
 import io.mainstay.keyspace.view.collection.MemberMap;

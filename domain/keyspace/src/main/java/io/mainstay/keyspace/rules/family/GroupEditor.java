@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.rules.family;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.keyspace.rules.Budget;
@@ -8,7 +9,6 @@ import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.Objects;
 

@@ -1,8 +1,8 @@
 package io.mainstay.keyspace.rules.family;
 
-import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.common.collection.CountedTree;
 import io.mainstay.common.collection.Weighted;
+import io.mainstay.keyspace.rules.Execution;
 
 import java.util.List;
 

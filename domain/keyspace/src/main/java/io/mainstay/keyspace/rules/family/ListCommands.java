@@ -8,6 +8,7 @@ import static io.mainstay.keyspace.api.KeyPositions.ALL_BUT_LAST;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST_TWO;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Arguments;
@@ -18,7 +19,6 @@ import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.Blob;
 import io.mainstay.keyspace.view.ListValue;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static io.mainstay.keyspace.api.CommandFlag.DENY_OOM;
 import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.RedisNumbers;
@@ -22,7 +23,6 @@ import io.mainstay.keyspace.view.SetValue;
 import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StringValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST_TWO;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Arguments;
@@ -15,7 +16,6 @@ import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.ScoredMember;
 import io.mainstay.keyspace.view.SortedSetValue;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.mainstay.keyspace.api.CommandFlag.FAST;
 import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Arguments;
 import io.mainstay.keyspace.rules.CommandException;
@@ -12,7 +13,6 @@ import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.List;

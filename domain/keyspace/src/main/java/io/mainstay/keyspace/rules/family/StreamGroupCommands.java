@@ -6,6 +6,7 @@ import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 import static io.mainstay.keyspace.api.KeyPositions.SECOND;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.keyspace.api.Reply;
@@ -17,7 +18,6 @@ import io.mainstay.keyspace.view.KeyEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.List;

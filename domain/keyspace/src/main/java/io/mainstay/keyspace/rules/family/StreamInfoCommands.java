@@ -2,6 +2,8 @@ package io.mainstay.keyspace.rules.family;
 
 import static io.mainstay.keyspace.api.KeyPositions.SECOND;
 
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Arguments;
@@ -10,8 +12,6 @@ import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
-import io.mainstay.common.collection.Weighted;
 
 import java.util.Objects;
 import java.util.function.Function;

@@ -3,6 +3,7 @@ package io.mainstay.keyspace.rules.family;
 import static io.mainstay.keyspace.api.CommandFlag.BLOCKING;
 import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.Reply;
@@ -15,7 +16,6 @@ import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.rules.rdb;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.rules.Budget;
@@ -7,7 +8,6 @@ import io.mainstay.keyspace.view.StreamEntry;
 import io.mainstay.keyspace.view.StreamGroup;
 import io.mainstay.keyspace.view.StreamId;
 import io.mainstay.keyspace.view.StreamValue;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.rules.rdb;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.CommandException;
@@ -13,7 +14,6 @@ import io.mainstay.keyspace.view.SortedSetValue;
 import io.mainstay.keyspace.view.StreamValue;
 import io.mainstay.keyspace.view.StringValue;
 import io.mainstay.keyspace.view.Value;
-import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.MemberMap;
 
 import java.util.ArrayList;

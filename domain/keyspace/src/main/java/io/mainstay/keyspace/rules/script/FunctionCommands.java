@@ -9,6 +9,7 @@ import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.NONE;
 import static io.mainstay.keyspace.rules.script.FunctionLoader.require;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.GlobPattern;
 import io.mainstay.keyspace.api.KeyPositions;
@@ -21,7 +22,6 @@ import io.mainstay.keyspace.rules.family.Replies;
 import io.mainstay.keyspace.rules.rdb.RdbReader;
 import io.mainstay.keyspace.rules.rdb.RdbWriter;
 import io.mainstay.keyspace.view.FunctionLibrary;
-import io.mainstay.common.collection.CountedTree;
 import io.mainstay.lua.compiler.LuaPrototype;
 
 import java.util.ArrayList;

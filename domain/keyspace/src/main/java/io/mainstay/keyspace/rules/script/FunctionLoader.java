@@ -1,11 +1,11 @@
 package io.mainstay.keyspace.rules.script;
 
+import io.mainstay.common.collection.CountedTree;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.CommandException;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.FunctionLibrary;
-import io.mainstay.common.collection.CountedTree;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.view.collection;
 
 import io.mainstay.common.collection.SlotArrays;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.view.collection;
 
 import io.mainstay.common.collection.Weighted;
+
 import java.util.Arrays;
 
 /// An element of a [HashTrie] or [MemberMap].

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.view.collection;
 
 import io.mainstay.common.collection.SlotArrays;
 import io.mainstay.common.collection.Weighted;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;

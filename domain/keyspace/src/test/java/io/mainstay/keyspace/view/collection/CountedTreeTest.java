@@ -1,8 +1,9 @@
 package io.mainstay.keyspace.view.collection;
 
-import io.mainstay.common.collection.Weighted;
-import io.mainstay.common.collection.CountedTree;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.common.collection.CountedTree;
+import io.mainstay.common.collection.Weighted;
 
 import org.junit.jupiter.api.Test;
 

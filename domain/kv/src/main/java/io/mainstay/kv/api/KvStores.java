@@ -1,0 +1,32 @@
+package io.mainstay.kv.api;
+
+import io.mainstay.common.Result;
+import io.mainstay.kv.view.KvStoreId;
+import io.mainstay.kv.view.KvView;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// The key-value stores of all namespaces. Every node has all of them. Thread-safe.
+public interface KvStores {
+    /// Returns a store, which is empty until it is written. The caller checks the namespace.
+    KvStore store(KvStoreId id);
+
+    /// Returns the stores that were ever written, linearizably and sorted by id.
+    void list(Consumer<Result<List<KvView>>> done);
+
+    /// Whether this node is in contact with a leader, so that its views advance.
+    boolean hasLeader();
+
+    /// Whether less room is left than a rejected write has needed.
+    boolean isFull();
+
+    Replication replication();
+
+    /// @param leader the leader's node number, or -1
+    record Replication(int leader, int term, long committedOffset, long appliedOffset) {}
+
+    /// Lets the calling event loop commit its writes together, at the end of each iteration.
+    void batchWritesPerIteration(Executor endOfIteration);
+}

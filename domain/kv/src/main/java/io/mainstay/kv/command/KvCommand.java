@@ -1,0 +1,27 @@
+package io.mainstay.kv.command;
+
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Since;
+import io.mainstay.common.codec.Tag;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kv.view.KvStoreId;
+
+/// A command of the key-value state machine.
+@Encoded
+@Since(FormatLevel.V0_4)
+public sealed interface KvCommand {
+
+    FieldCodec<KvCommand> CODEC = FieldCodec.of(KvCommand.class);
+
+    @Tag(1)
+    record Write(KvStoreId store, KvLimits limits, KvChange change) implements KvCommand {}
+
+    /// Drops the history above its limit, and the lock delays that have passed.
+    @Tag(2)
+    record Trim(KvLimits limits) implements KvCommand {}
+
+    /// Raises all revisions above those that a restore has lost, and drops the history.
+    @Tag(3)
+    record SkipRevisions() implements KvCommand {}
+}

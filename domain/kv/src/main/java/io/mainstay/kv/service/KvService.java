@@ -1,0 +1,211 @@
+package io.mainstay.kv.service;
+
+import io.mainstay.common.Result;
+import io.mainstay.common.memory.PoolKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderCalls;
+import io.mainstay.kernel.runtime.ReadBarrier;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kv.api.KvError;
+import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.api.KvStores;
+import io.mainstay.kv.command.KvChange;
+import io.mainstay.kv.command.KvCommand;
+import io.mainstay.kv.command.KvLimits;
+import io.mainstay.kv.state.KvMachine;
+import io.mainstay.kv.view.KvLease;
+import io.mainstay.kv.view.KvState;
+import io.mainstay.kv.view.KvStoreId;
+import io.mainstay.kv.view.KvView;
+import io.mainstay.platform.Platform;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Implements [KvStores] on this node's replica of the state machine.
+public final class KvService implements KvStores {
+
+    private static final long MAX_PENDING_BYTES = 32L << 20;
+    private static final Duration TRIM_PERIOD = Duration.ofSeconds(1);
+
+    private final KvMachine machine;
+    private final RaftGroup group;
+    private final Platform platform;
+    private final Supplier<KvLimits> limits;
+    private final CommandWriter<Result<?>> writer;
+    private final ReadBarrier barrier;
+    private final KvWatchTable watches;
+    private final KvLeaseKeeper leases;
+
+    /// The free bytes when a write last did not fit.
+    private volatile long insufficientBytes;
+
+    public KvService(
+            KvMachine machine,
+            RaftGroup group,
+            Platform platform,
+            PeerRpc rpc,
+            ServiceRuntime runtime,
+            Supplier<KvLimits> limits) {
+        this.machine = machine;
+        this.group = group;
+        this.platform = platform;
+        this.limits = limits;
+        writer = new CommandWriter<>(group, MachineId.KV, MAX_PENDING_BYTES);
+        barrier = runtime.readBarrier(ReadBarrier.WithoutQuorum.RETRY, group);
+        watches = new KvWatchTable(machine::state, platform.memory().pool(PoolKind.KV_WATCHES));
+        machine.observe(watches::onPublished);
+        watches.onPublished();
+        leases = new KvLeaseKeeper(machine, group, platform.clock(), rpc, runtime, this::expire);
+        runtime.every(TRIM_PERIOD, this::trim);
+    }
+
+    @Override
+    public KvStore store(KvStoreId id) {
+        return new KvStoreHandle(this, id);
+    }
+
+    @Override
+    public void list(Consumer<Result<List<KvView>>> done) {
+        read(result -> done.accept(result.map(KvState::sortedViews)));
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return group.hasLiveLeader() && !group.isOutdated();
+    }
+
+    @Override
+    public boolean isFull() {
+        return freeBytes() <= insufficientBytes;
+    }
+
+    private long freeBytes() {
+        return Math.max(0, limits.get().liveBytes() - state().liveBytes());
+    }
+
+    @Override
+    public KvStores.Replication replication() {
+        var status = group.status();
+        return new KvStores.Replication(
+                hasLeader() ? status.leader() : -1,
+                status.term(),
+                status.highWatermark(),
+                status.appliedOffset());
+    }
+
+    @Override
+    public void batchWritesPerIteration(Executor endOfIteration) {
+        group.enableInlineCommit(endOfIteration);
+    }
+
+    KvState state() {
+        return machine.state();
+    }
+
+    KvWatchTable watches() {
+        return watches;
+    }
+
+    KvLeaseKeeper leases() {
+        return leases;
+    }
+
+    long newLeaseId() {
+        return platform.random().nextLong(1, Long.MAX_VALUE);
+    }
+
+    boolean isFinalized() {
+        return group.acceptsFormatLevel(MachineId.KV.since());
+    }
+
+    void read(Consumer<Result<KvState>> done) {
+        if (group.isReadableNow()) {
+            done.accept(new Result.Applied<>(state()));
+            return;
+        }
+        barrier.await(
+                freshness ->
+                        done.accept(
+                                freshness == ReadBarrier.Freshness.CURRENT
+                                        ? new Result.Applied<>(state())
+                                        : LeaderCalls.notLeader(group.id())));
+    }
+
+    /// Writes a change whose reply has this type.
+    ///
+    /// @param freesSpace whether it is accepted when the disk is full
+    <T> void write(
+            KvStoreId store,
+            KvChange change,
+            boolean freesSpace,
+            Class<T> type,
+            Consumer<Result<T>> done) {
+        submit(
+                new KvCommand.Write(store, limits.get(), change),
+                freesSpace,
+                result -> {
+                    if (result instanceof Result.Rejected<?> rejected
+                            && rejected.reason() == KvError.NO_SPACE) {
+                        insufficientBytes = freeBytes();
+                    }
+                    done.accept(result.map(type::cast));
+                });
+    }
+
+    void submit(KvCommand command, boolean freesSpace, Consumer<Result<?>> done) {
+        EncodedCommand encoded = EncodedCommand.of(KvCommand.CODEC, command, freesSpace);
+        if (!isFinalized()) {
+            done.accept(
+                    new Result.Rejected<>(
+                            KvError.NOT_FINALIZED,
+                            "Keys cannot be written until the upgrade is complete: run 'mainstay cluster finalize'"));
+        } else if (encoded.bytes().remaining() > writer.maxCommandBytes()) {
+            done.accept(
+                    new Result.Rejected<>(
+                            KvError.TOO_LARGE,
+                            "Write rejected: it has %d bytes (allowed: %d)"
+                                    .formatted(
+                                            encoded.bytes().remaining(),
+                                            writer.maxCommandBytes())));
+        } else {
+            writer.write(encoded, result -> done.accept(result.orElse(result)));
+        }
+    }
+
+    private void expire(KvLease lease, Runnable done) {
+        writeAsLeader(
+                new KvCommand.Write(
+                        lease.store(),
+                        limits.get(),
+                        new KvChange.Revoke(lease.id(), lease.serial())),
+                done);
+    }
+
+    /// Frees the memory that no further write may come to free.
+    private void trim() {
+        KvState state = state();
+        if (!leases.isLeader() || state.stores().isEmpty()) {
+            return;
+        }
+        KvLimits current = limits.get();
+        long nowMs = group.timeMs();
+        if (state.historyBytes() > current.historyBytes()
+                || state.stores().values().stream()
+                        .flatMap(view -> view.lockDelays().asList().stream())
+                        .anyMatch(delay -> delay.untilMs() <= nowMs)) {
+            writeAsLeader(new KvCommand.Trim(current), () -> {});
+        }
+    }
+
+    private void writeAsLeader(KvCommand command, Runnable done) {
+        writer.writeAsLeader(EncodedCommand.of(KvCommand.CODEC, command, true), _ -> done.run());
+    }
+}

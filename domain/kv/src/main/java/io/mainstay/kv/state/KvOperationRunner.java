@@ -1,0 +1,103 @@
+package io.mainstay.kv.state;
+
+import io.mainstay.common.Result;
+import io.mainstay.kv.api.KvError;
+import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.view.KvEntry;
+import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.view.KvState;
+import io.mainstay.kv.view.KvView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs a [KvOperation] as etcd does: it selects the branches and checks their operations against
+/// the state before the first change. Recursion is bounded by [KvOperation#MAX_DEPTH].
+public final class KvOperationRunner {
+
+    private final KvEditor editor;
+    private final KvView before;
+
+    // The first failure of each kind. That of a put has precedence.
+    private @Nullable Result<KvOutcome> putFailure;
+    private @Nullable Result<KvOutcome> readFailure;
+
+    private KvOperationRunner(KvEditor editor) {
+        this.editor = editor;
+        this.before = editor.before();
+    }
+
+    /// Returns the result that an operation would have. Any thread.
+    public static Result<KvOutcome> evaluate(KvView view, KvOperation operation) {
+        return run(new KvEditor(KvState.empty(0, 0), view, 0), operation);
+    }
+
+    static Result<KvOutcome> run(KvEditor editor, KvOperation operation) {
+        KvOperationRunner runner = new KvOperationRunner(editor);
+        KvOutcome outcome = runner.apply(operation);
+        if (runner.putFailure != null) {
+            return runner.putFailure;
+        }
+        return runner.readFailure != null ? runner.readFailure : new Result.Applied<>(outcome);
+    }
+
+    private KvOutcome apply(KvOperation operation) {
+        return switch (operation) {
+            case KvOperation.Read(long revision) -> {
+                if (readFailure == null && revision > 0) {
+                    readFailure = checkRevision(before, revision, before.compactRevision());
+                }
+                yield outcome(List.of());
+            }
+            case KvOperation.Put put -> outcome(put(put));
+            case KvOperation.Delete(KvRange range) -> outcome(editor.delete(range));
+            case KvOperation.Txn txn -> {
+                boolean succeeded = txn.conditions().stream().allMatch(one -> one.holdsIn(before));
+                List<KvOutcome> branch = new ArrayList<>();
+                for (KvOperation next : succeeded ? txn.success() : txn.failure()) {
+                    branch.add(apply(next));
+                }
+                yield new KvOutcome(editor.view(), List.of(), succeeded, branch);
+            }
+        };
+    }
+
+    private KvOutcome outcome(List<KvEntry> previous) {
+        return new KvOutcome(editor.view(), previous, true, List.of());
+    }
+
+    private List<KvEntry> put(KvOperation.Put put) {
+        if (putFailure != null) {
+            return List.of();
+        }
+        KvEntry old = editor.view().get(put.key());
+        if (old == null && (put.keepsValue() || put.keepsLease())) {
+            putFailure = new Result.Rejected<>(KvError.KEY_NOT_FOUND, "The key does not exist");
+        } else if (put.lease() != 0 && before.lease(put.lease()) == null) {
+            putFailure = KvError.leaseNotFound(put.lease());
+        } else if (old == null) {
+            editor.put(put.key(), put.value(), put.lease(), 0, 0);
+        } else {
+            editor.put(
+                    put.key(),
+                    put.keepsValue() ? old.value() : put.value(),
+                    put.keepsLease() ? old.lease() : put.lease(),
+                    old.flags(),
+                    old.lockIndex());
+        }
+        return old == null ? List.of() : List.of(old);
+    }
+
+    /// Returns the rejection of a revision that is below `min` or in the future, or else null.
+    static <T> @Nullable Result<T> checkRevision(KvView view, long revision, long min) {
+        if (revision >= min && revision <= view.revision()) {
+            return null;
+        }
+        return new Result.Rejected<>(
+                revision < min ? KvError.COMPACTED : KvError.FUTURE_REVISION,
+                "Revision %d is not between %d and %d".formatted(revision, min, view.revision()));
+    }
+}
