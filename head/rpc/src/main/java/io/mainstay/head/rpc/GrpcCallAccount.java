@@ -53,6 +53,20 @@ public final class GrpcCallAccount extends ServerStreamTracer {
         return connection.responses();
     }
 
+    /// Returns a permit for the large messages of a stream, which must close it.
+    public ResponseScheduler.Permit newResponsePermit() {
+        return responses().newPermit();
+    }
+
+    /// Runs a task on the event loop; at once if that is the calling thread.
+    public void runOnLoop(Runnable task) {
+        if (connection.loop().inEventLoop()) {
+            task.run();
+        } else {
+            connection.loop().execute(task);
+        }
+    }
+
     public boolean isConnected() {
         return connection.isOpen();
     }

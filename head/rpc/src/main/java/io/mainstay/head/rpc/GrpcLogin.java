@@ -53,10 +53,25 @@ public final class GrpcLogin {
             ServerCall<?, ?> call,
             Metadata headers,
             Consumer<AuthResult> done) {
+        authenticate(
+                authenticator,
+                call,
+                headers,
+                AuthCredentials.parse(headers.get(AUTHORIZATION)),
+                done);
+    }
+
+    /// Authenticates with the credentials that a protocol sends in its own way, if there are any.
+    public static void authenticate(
+            Authenticator authenticator,
+            ServerCall<?, ?> call,
+            Metadata headers,
+            @Nullable AuthCredentials credentials,
+            Consumer<AuthResult> done) {
         ClientLogin login = of(authenticator, call);
         Runnable deny = () -> done.accept(new AuthResult.Denied());
         String header = headers.get(AUTHORIZATION);
-        AuthCredentials credentials = AuthCredentials.parse(header);
+
         if (credentials != null) {
             login.authenticate(
                     credentials,

@@ -91,6 +91,7 @@ public final class GrpcServer implements Head {
     /// Not grpc-java's shared ones, on which a slow call would delay the heartbeats of other protocols.
     private final EventLoopGroup loops;
 
+    private final List<GrpcConnectionAdopter> adopters = new CopyOnWriteArrayList<>();
     private final List<Server> servers = new CopyOnWriteArrayList<>();
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
 
@@ -175,6 +176,31 @@ public final class GrpcServer implements Head {
         }
     }
 
+    /// Serves the connections that another server accepts on a port, with that port's TLS rules.
+    public GrpcConnectionAdopter sharePort(HeadContext context, HeadPort port)
+            throws PortUnavailableException {
+        SettingValues settings = context.settings();
+        TlsKeyFiles tls = context.tls();
+        GrpcConnectionAdopter adopter = new GrpcConnectionAdopter(traffic.name());
+        adopters.add(adopter);
+        try {
+            SslContext ssl =
+                    tls == null
+                            ? null
+                            : sslContext(
+                                    SslContextBuilder.forServer(new RenewingKeyManager(tls)),
+                                    TlsSettings.clientCa(settings));
+            servers.add(build(adopter.newBuilder(), ssl, port.acceptsPlaintext(settings)).start());
+            return adopter;
+        } catch (IOException
+                | TlsKeyMaterial.InvalidFileException
+                | IllegalArgumentException failed) {
+            close();
+            throw PortUnavailableException.of(
+                    port.id(), context.host(), port.port(settings), failed);
+        }
+    }
+
     private void open(
             String id,
             String host,
@@ -195,7 +221,10 @@ public final class GrpcServer implements Head {
                 ssl = sslContext(SslContextBuilder.forServer(fallback), null);
             }
             Server server =
-                    build(new InetSocketAddress(host, port), ssl, mode != TlsMode.EXCLUSIVE)
+                    build(
+                                    listeningOn(new InetSocketAddress(host, port)),
+                                    ssl,
+                                    mode != TlsMode.EXCLUSIVE)
                             .start();
             servers.add(server);
             endpoints.add(new Endpoint(id, tls == null ? "http" : "https", host, server.getPort()));
@@ -211,36 +240,38 @@ public final class GrpcServer implements Head {
         }
     }
 
-    private Server build(
-            InetSocketAddress address, @Nullable SslContext tls, boolean isTlsOptional) {
+    private NettyServerBuilder listeningOn(InetSocketAddress address) {
         SocketProtocolFamily family =
                 BindAddress.isIpv4(address.getHostString()) ? SocketProtocolFamily.INET : null;
-        NettyServerBuilder builder =
-                NettyServerBuilder.forAddress(address)
-                        .bossEventLoopGroup(loops)
-                        .workerEventLoopGroup(loops)
-                        .channelFactory(
-                                () ->
-                                        Epoll.isAvailable()
-                                                ? new EpollServerSocketChannel(family)
-                                                : new NioServerSocketChannel(
-                                                        SelectorProvider.provider(), family))
-                        .directExecutor()
-                        .protocolNegotiator(
-                                GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))
-                        .addStreamTracerFactory(ACCOUNTS)
-                        .withChildOption(
-                                ChannelOption.RECVBUF_ALLOCATOR,
-                                new FixedRecvByteBufAllocator(MAX_READ_BYTES).maxMessagesPerRead(1))
-                        .maxInboundMessageSize(limits.messageBytes())
-                        .maxInboundMetadataSize(limits.metadataBytes())
-                        .maxConcurrentCallsPerConnection(limits.callsPerConnection())
-                        .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                        .permitKeepAliveWithoutCalls(true)
-                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
-                        .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
-                        .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        return NettyServerBuilder.forAddress(address)
+                .bossEventLoopGroup(loops)
+                .workerEventLoopGroup(loops)
+                .channelFactory(
+                        () ->
+                                Epoll.isAvailable()
+                                        ? new EpollServerSocketChannel(family)
+                                        : new NioServerSocketChannel(
+                                                SelectorProvider.provider(), family));
+    }
+
+    private Server build(
+            NettyServerBuilder builder, @Nullable SslContext tls, boolean isTlsOptional) {
+        builder.directExecutor()
+                .protocolNegotiator(
+                        GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))
+                .addStreamTracerFactory(ACCOUNTS)
+                .withChildOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(MAX_READ_BYTES).maxMessagesPerRead(1))
+                .maxInboundMessageSize(limits.messageBytes())
+                .maxInboundMetadataSize(limits.metadataBytes())
+                .maxConcurrentCallsPerConnection(limits.callsPerConnection())
+                .permitKeepAliveTime(1, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
+                .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         protocol.accept(builder);
         return builder.build();
     }
@@ -269,6 +300,7 @@ public final class GrpcServer implements Head {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        adopters.forEach(GrpcConnectionAdopter::close);
         var _ = loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
     }
 

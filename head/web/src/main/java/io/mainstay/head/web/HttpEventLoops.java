@@ -37,7 +37,7 @@ public final class HttpEventLoops {
                 .build();
     }
 
-    private static int defaultLoopCount() {
+    static int defaultLoopCount() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 

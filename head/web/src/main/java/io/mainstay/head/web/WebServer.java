@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLServerSocketFactory;
@@ -86,6 +87,32 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(
             Vertx vertx, int loops, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
+        return start(vertx, loops, config, handler, null);
+    }
+
+    /// Takes over a connection, with its TLS and its limits. Runs on the connection's event loop.
+    public interface Http2Server {
+        /// @param resume must run on that loop once the pipeline is ready for the connection's first bytes
+        void adopt(Channel connection, Runnable resume);
+    }
+
+    /// Starts listening on a port that is shared with a server for the clients that speak only HTTP/2.
+    public static WebServer startShared(
+            Vertx vertx,
+            WebServerConfig config,
+            Handler<HttpServerRequest> handler,
+            Http2Server http2)
+            throws PortUnavailableException {
+        return start(vertx, HttpEventLoops.defaultLoopCount(), config, handler, http2);
+    }
+
+    private static WebServer start(
+            Vertx vertx,
+            int loops,
+            WebServerConfig config,
+            Handler<HttpServerRequest> handler,
+            @Nullable Http2Server http2)
+            throws PortUnavailableException {
         Handler<HttpServerRequest> safeHandler = request -> handleSafely(request, handler);
         SslContext tls = sslContext(config);
         // Loops share a listener by its port number, so only a single loop can let the operating
@@ -104,7 +131,8 @@ public final class WebServer implements AutoCloseable {
                                                         tls,
                                                         config,
                                                         safeHandler,
-                                                        boundPort),
+                                                        boundPort,
+                                                        http2),
                                         new DeploymentOptions().setInstances(loops))
                                 .toCompletionStage()
                                 .toCompletableFuture()
@@ -139,8 +167,7 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(
             Vertx vertx, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
-        int loops = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        return start(vertx, loops, config, handler);
+        return start(vertx, HttpEventLoops.defaultLoopCount(), config, handler);
     }
 
     /// Returns the bound port.
@@ -270,18 +297,21 @@ public final class WebServer implements AutoCloseable {
         private final WebServerConfig config;
         private final Handler<HttpServerRequest> handler;
         private final AtomicInteger boundPort;
+        private final @Nullable Http2Server http2;
 
         Listener(
                 HttpServerOptions options,
                 @Nullable SslContext tls,
                 WebServerConfig config,
                 Handler<HttpServerRequest> handler,
-                AtomicInteger boundPort) {
+                AtomicInteger boundPort,
+                @Nullable Http2Server http2) {
             this.options = options;
             this.tls = tls;
             this.config = config;
             this.handler = handler;
             this.boundPort = boundPort;
+            this.http2 = http2;
         }
 
         @Override
@@ -303,7 +333,7 @@ public final class WebServer implements AutoCloseable {
         /// Runs before the connection's first byte is read.
         private void onConnected(HttpConnection connection, ResponseStreams streams) {
             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
-            ChannelPipeline pipeline = context.pipeline();
+
             ProtocolTraffic traffic = config.traffic();
             context.channel()
                     .attr(RequestBodyReader.MEMORY)
@@ -318,6 +348,47 @@ public final class WebServer implements AutoCloseable {
                 return;
             }
             context.channel().closeFuture().addListener(_ -> CONNECTIONS.release(limited));
+            Http2Server other = http2;
+            if (other == null) {
+                guard(connection, context, requests);
+                return;
+            }
+            BiConsumer<Boolean, Runnable> onDetected =
+                    (isHttp2, resume) -> {
+                        if (isHttp2) {
+                            CONNECTIONS.release(limited);
+                            removeHandlersAfterFirst(context.pipeline());
+                            other.adopt(context.channel(), resume);
+                        } else {
+                            guard(connection, context, requests);
+                            resume.run();
+                        }
+                    };
+            context.pipeline().addFirst(new Http2Detector(boundPort.get(), onDetected));
+        }
+
+        private static void removeHandlersAfterFirst(ChannelPipeline pipeline) {
+            while (!pipeline.last().equals(pipeline.first())) {
+                pipeline.removeLast();
+            }
+        }
+
+        /// Adds a handler at the front, but behind one that holds the connection's first bytes.
+        private static void addFirst(ChannelPipeline pipeline, ChannelHandler handler) {
+            ChannelHandlerContext detector = pipeline.context(Http2Detector.class);
+            if (detector == null) {
+                pipeline.addFirst(handler);
+            } else {
+                pipeline.addAfter(detector.name(), null, handler);
+            }
+        }
+
+        private void guard(
+                HttpConnection connection,
+                ChannelHandlerContext context,
+                PipelinedRequestGuard requests) {
+            ChannelPipeline pipeline = context.pipeline();
+            ProtocolTraffic traffic = config.traffic();
             // One read at a time, so that a few busy clients cannot delay a health check for long.
             context.channel()
                     .config()
@@ -331,12 +402,13 @@ public final class WebServer implements AutoCloseable {
             if (tls != null) {
                 connection.exceptionHandler(
                         error -> LOG.debug("A connection to a TLS port failed", error));
-                pipeline.addFirst(
+                addFirst(
+                        pipeline,
                         config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
             var unread = new UnreadOutputGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT));
             client.countMemory(unread::countedBytes);
-            pipeline.addFirst(unread);
+            addFirst(pipeline, unread);
         }
 
         private ChannelHandler optionalTlsHandler(SslContext keys) {
