@@ -26,7 +26,7 @@ public record TeamClientSettings(String team, String user) {
             case "kafka" -> address + " with SASL PLAIN, user " + user + " and PASSWORD";
             case "zookeeper" ->
                     address + " with addAuthInfo(\"digest\", \"" + user + ":PASSWORD\")";
-            case "nacos", "openwire", "stomp", "mqtt" ->
+            case "nacos", "etcd", "openwire", "stomp", "mqtt" ->
                     address + " with username " + user + " and PASSWORD";
             case "seata" -> address + " with seata.access-key=TOKEN and any seata.secret-key";
             default -> null;

@@ -11,6 +11,7 @@ import io.mainstay.head.config.apollo.ApolloHeadFactory;
 import io.mainstay.head.config.spring.SpringConfigHeadFactory;
 import io.mainstay.head.dtm.DtmGrpcHeadFactory;
 import io.mainstay.head.dtm.DtmHeadFactory;
+import io.mainstay.head.etcd.EtcdHeadFactory;
 import io.mainstay.head.eureka.EurekaHeadFactory;
 import io.mainstay.head.gateway.GatewayHeadFactory;
 import io.mainstay.head.grpc.GrpcHeadFactory;
@@ -82,6 +83,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new RocketMqHeadFactory(),
                             new RocketMqGrpcHeadFactory(),
                             new ZooKeeperHeadFactory(),
+                            new EtcdHeadFactory(),
                             new RedisHeadFactory(),
                             new DtmHeadFactory(),
                             new DtmGrpcHeadFactory(),

@@ -1,6 +1,7 @@
 package io.mainstay.access.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Since;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,10 @@ public enum ClientProtocol implements NumberedEnum {
     /// Over TCP and WebSocket.
     STOMP(19),
     /// Over TCP and WebSocket.
-    MQTT(20);
+    MQTT(20),
+    /// etcd's v3 API, over gRPC and JSON.
+    @Since(6)
+    ETCD(21);
 
     private final int number;
 

@@ -15,7 +15,7 @@ public enum ResourceType {
     /// A Kafka consumer group or share group.
     CONSUMER_GROUP,
     ZNODE,
-    /// The Redis keys and channels of a namespace.
+    /// The Redis, etcd or Consul keys of a namespace, and its Redis channels.
     KEY,
     /// A lock or counter of the admin API.
     LOCK,

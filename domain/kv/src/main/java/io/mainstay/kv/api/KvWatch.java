@@ -15,7 +15,15 @@ public interface KvWatch extends AutoCloseable {
     record Batch(List<KvEvent> events, long revision, boolean hasMore, long compactedTo) {}
 
     /// Returns the next events, and stops after the revision that exceeds `maxBytes`.
-    Batch poll(long maxBytes);
+    default Batch poll(long maxBytes) {
+        return poll(maxBytes, Long.MAX_VALUE);
+    }
+
+    /// Like [#poll(long)], but leaves the events after `maxRevision` for later.
+    Batch poll(long maxBytes, long maxRevision);
+
+    /// Makes the next poll repeat the events from this revision on. No notification comes before it.
+    void rewind(long revision);
 
     @Override
     void close();

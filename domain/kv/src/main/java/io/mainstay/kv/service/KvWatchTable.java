@@ -155,7 +155,7 @@ final class KvWatchTable {
         }
 
         @Override
-        public KvWatch.Batch poll(long maxBytes) {
+        public KvWatch.Batch poll(long maxBytes, long maxRevision) {
             KvView view;
             long from;
             synchronized (KvWatchTable.this) {
@@ -170,7 +170,7 @@ final class KvWatchTable {
                         List.of(), from - 1, false, Math.max(1, view.historyStart()));
             }
             List<KvEvent> events = new ArrayList<>();
-            long through = scan(view, from, maxBytes, events);
+            long through = scan(view, from, maxRevision, maxBytes, events);
             synchronized (KvWatchTable.this) {
                 next = Math.max(from, through + 1);
                 isDrained = !isClosed && through == state.view(store).revision();
@@ -182,11 +182,15 @@ final class KvWatchTable {
         }
 
         /// Collects events, and returns the last revision that it has covered.
-        private long scan(KvView view, long from, long maxBytes, List<KvEvent> events) {
+        private long scan(
+                KvView view, long from, long maxRevision, long maxBytes, List<KvEvent> events) {
             long bytes = 0;
             long last = 0;
             int scanned = 0;
             for (KvEvent event : view.eventsFrom(from)) {
+                if (event.revision() > maxRevision) {
+                    return maxRevision;
+                }
                 if (event.revision() != last
                         && (bytes > maxBytes || scanned > MAX_SCANNED_EVENTS)) {
                     return last;
@@ -211,15 +215,28 @@ final class KvWatchTable {
                 }
                 isClosed = true;
                 count--;
-                KvRangeIndex<Cursor> index = drained.get(store);
-                if (index != null) {
-                    index.remove(range, this);
-                    if (index.isEmpty()) {
-                        drained.remove(store);
-                    }
-                }
+                leaveIndex();
             }
             memory.release(heapBytes());
+        }
+
+        @Override
+        public void rewind(long revision) {
+            synchronized (KvWatchTable.this) {
+                leaveIndex();
+                isDrained = false;
+                next = revision;
+            }
+        }
+
+        private void leaveIndex() {
+            KvRangeIndex<Cursor> index = drained.get(store);
+            if (index != null) {
+                index.remove(range, this);
+                if (index.isEmpty()) {
+                    drained.remove(store);
+                }
+            }
         }
     }
 }

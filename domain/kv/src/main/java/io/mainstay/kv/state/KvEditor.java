@@ -168,6 +168,12 @@ final class KvEditor {
         history = history.removeRange(0, history.countWhile(event -> event.revision() < start));
     }
 
+    /// Drops the whole history, and ends at a revision without events, from which a watch can start.
+    void restartHistory() {
+        raiseRevision(advance() + 1);
+        dropHistoryBefore(revision);
+    }
+
     void dropPassedLockDelays() {
         if (!lockDelays.isEmpty()) {
             lockDelays =

@@ -41,7 +41,7 @@ final class KvImporter {
             }
         }
         if (written > 0) {
-            editor.dropHistoryBefore(editor.advance() + 1);
+            editor.restartHistory();
         }
         return new KvImportSummary(
                 editor.view().revision(), written, unchanged, conflicts, orphans, leases);

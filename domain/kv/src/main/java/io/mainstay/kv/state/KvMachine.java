@@ -136,7 +136,7 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
                 timeMs,
                 editor -> {
                     editor.raiseRevision(Math.max(base, editor.before().revision() + RESTORE_STEP));
-                    editor.dropHistoryBefore(editor.advance() + 1);
+                    editor.restartHistory();
                 });
         return Result.DONE;
     }

@@ -1,6 +1,7 @@
 package io.mainstay.kv.state;
 
 import io.mainstay.common.Result;
+import io.mainstay.kv.api.KvCompare;
 import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvOutcome;
@@ -18,8 +19,12 @@ import java.util.List;
 /// the state before the first change. Recursion is bounded by [KvOperation#MAX_DEPTH].
 public final class KvOperationRunner {
 
+    /// A transaction may compare this many keys more than its store has, which bounds its time.
+    private static final int MAX_EXTRA_COMPARED_KEYS = 1_000_000;
+
     private final KvEditor editor;
     private final KvView before;
+    private long comparedKeys;
 
     // The first failure of each kind. That of a put has precedence.
     private @Nullable Result<KvOutcome> putFailure;
@@ -55,7 +60,7 @@ public final class KvOperationRunner {
             case KvOperation.Put put -> outcome(put(put));
             case KvOperation.Delete(KvRange range) -> outcome(editor.delete(range));
             case KvOperation.Txn txn -> {
-                boolean succeeded = txn.conditions().stream().allMatch(one -> one.holdsIn(before));
+                boolean succeeded = txn.conditions().stream().allMatch(this::holds);
                 List<KvOutcome> branch = new ArrayList<>();
                 for (KvOperation next : succeeded ? txn.success() : txn.failure()) {
                     branch.add(apply(next));
@@ -63,6 +68,19 @@ public final class KvOperationRunner {
                 yield new KvOutcome(editor.view(), List.of(), succeeded, branch);
             }
         };
+    }
+
+    private boolean holds(KvCompare condition) {
+        comparedKeys += before.range(condition.range()).size();
+        long max = (long) before.entries().size() + MAX_EXTRA_COMPARED_KEYS;
+        if (comparedKeys > max) {
+            putFailure =
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
+                            "The transaction compares more than %d keys".formatted(max));
+            return false;
+        }
+        return condition.holdsIn(before);
     }
 
     private KvOutcome outcome(List<KvEntry> previous) {

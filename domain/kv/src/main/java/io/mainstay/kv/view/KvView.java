@@ -37,7 +37,7 @@ public record KvView(
         return new KvView(
                 id,
                 revision,
-                revision == FIRST_REVISION ? 0 : revision + 1,
+                revision == FIRST_REVISION ? 0 : revision,
                 CountedTree.empty(),
                 CountedTree.empty(),
                 CountedTree.empty(),

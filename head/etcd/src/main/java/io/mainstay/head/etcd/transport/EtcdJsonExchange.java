@@ -1,0 +1,210 @@
+package io.mainstay.head.etcd.transport;
+
+import com.google.protobuf.Message;
+
+import io.grpc.Status;
+import io.mainstay.access.api.Principal;
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ResponseScheduler;
+import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.etcd.call.EtcdCall;
+import io.mainstay.head.etcd.call.EtcdErrors;
+import io.mainstay.head.etcd.call.EtcdExchange;
+import io.mainstay.head.etcd.call.EtcdMethod;
+import io.mainstay.head.etcd.call.EtcdNode;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.IdleTimeoutSuspension;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.OutputStream;
+import java.net.SocketAddress;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// A call of the JSON gateway. The body has all its requests, and counts against the memory for
+/// bodies until the call ends.
+final class EtcdJsonExchange implements EtcdExchange {
+
+    /// A smaller message is one chunk, which some clients rely on.
+    private static final int MAX_CHUNK_BYTES = 4 << 20;
+
+    /// The body, the decoded request and the domain's operation.
+    private static final int BODY_COPIES = 3;
+
+    /// The memory of a connection covers a body of this size.
+    private static final int SMALL_BODY_BYTES = 1 << 10;
+
+    private final EtcdMethod method;
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final EtcdJsonReader reader;
+    private final MemoryAccount memory;
+    private final EtcdCall call;
+    private int holds = 1;
+    private Buffer lastChunk = Buffer.buffer(0);
+
+    private EtcdJsonExchange(
+            EtcdNode node,
+            EtcdMethod method,
+            HttpServerRequest request,
+            Principal user,
+            byte[] body,
+            MemoryAccount memory) {
+        this.method = method;
+        this.request = request;
+        this.response = request.response();
+        this.reader = new EtcdJsonReader(body);
+        this.memory = memory;
+        this.call = new EtcdCall(node, method, this, user);
+    }
+
+    static void serve(
+            EtcdNode node,
+            EtcdMethod method,
+            HttpServerRequest request,
+            Principal user,
+            byte[] body,
+            MemoryPool bodies) {
+        MemoryAccount memory = new MemoryAccount(bodies);
+        if (request.response().closed()) {
+            return;
+        }
+        if (body.length > SMALL_BODY_BYTES
+                && !memory.tryAddOrBeAlone((long) BODY_COPIES * body.length)) {
+            reject(request, EtcdErrors.TOO_MANY_REQUESTS, method.isStream());
+            return;
+        }
+        EtcdCall call = new EtcdJsonExchange(node, method, request, user, body, memory).call;
+        request.response()
+                .closeHandler(_ -> call.end(Status.CANCELLED))
+                .drainHandler(_ -> call.execute(call::onWritable));
+        call.start();
+    }
+
+    static void reject(HttpServerRequest request, Status status, boolean isStream) {
+        if (!request.response().headWritten()) {
+            request.response().setStatusCode(EtcdJsonWriter.httpStatus(status));
+        }
+        HttpResponses.end(request, EtcdJsonWriter.error(status, isStream));
+    }
+
+    @Override
+    public ScheduledExecutorService loop() {
+        return ((ConnectionBase) request.connection()).channel().eventLoop();
+    }
+
+    @Override
+    public @Nullable String header(String name) {
+        String value = request.getHeader(name);
+        return value == null ? request.getHeader("Grpc-Metadata-" + name) : value;
+    }
+
+    @Override
+    public @Nullable SocketAddress localAddress() {
+        return ((ConnectionBase) request.connection()).channel().localAddress();
+    }
+
+    @Override
+    public boolean isTls() {
+        return request.isSSL();
+    }
+
+    @Override
+    public ClientLogin login() {
+        return HttpAuthGate.login(call.node().authenticator(), request);
+    }
+
+    @Override
+    public void keepOpen() {
+        call.onEnd(IdleTimeoutSuspension.begin(request));
+    }
+
+    @Override
+    public Runnable hold() {
+        holds++;
+        return this::release;
+    }
+
+    private void release() {
+        if (--holds == 0) {
+            memory.close();
+        }
+    }
+
+    @Override
+    public void readNext() {
+        call.execute(
+                () -> {
+                    if (method.isStream() && !reader.hasNext()) {
+                        call.onHalfClose();
+                    } else {
+                        call.onMessage(() -> reader.next(method.prototype()));
+                    }
+                });
+    }
+
+    @Override
+    public boolean isWritable() {
+        return !response.writeQueueFull();
+    }
+
+    @Override
+    public void send(Message message) {
+        ChunkOutput output = new ChunkOutput();
+        EtcdJsonWriter.write(output, message, method.isStream());
+        if (method.isStream()) {
+            output.sendChunk();
+        } else {
+            lastChunk = output.chunk;
+        }
+    }
+
+    @Override
+    public void end(Status status) {
+        release();
+        if (response.closed()) {
+            return;
+        }
+        if (status.isOk()) {
+            response.end(lastChunk);
+        } else {
+            reject(request, status, method.isStream());
+        }
+    }
+
+    @Override
+    public ResponseScheduler.@Nullable Permit permit() {
+        return null;
+    }
+
+    private final class ChunkOutput extends OutputStream {
+        private Buffer chunk = Buffer.buffer();
+
+        @Override
+        public void write(int oneByte) {
+            chunk.appendByte((byte) oneByte);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) {
+            if (chunk.length() + length > MAX_CHUNK_BYTES) {
+                sendChunk();
+            }
+            chunk.appendBytes(bytes, from, length);
+        }
+
+        void sendChunk() {
+            if (!response.headWritten()) {
+                response.setChunked(true);
+            }
+            response.write(chunk);
+            chunk = Buffer.buffer();
+        }
+    }
+}
