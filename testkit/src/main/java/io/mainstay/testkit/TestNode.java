@@ -20,6 +20,7 @@ public abstract class TestNode implements AutoCloseable {
                     "amqps",
                     "rabbitmq",
                     "zookeeper",
+                    "etcd",
                     "redis",
                     "redis-sentinel",
                     "openwire",
