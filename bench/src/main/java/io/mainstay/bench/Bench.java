@@ -6,6 +6,7 @@ import io.mainstay.bench.coordination.CoordinationBench;
 import io.mainstay.bench.everyday.EverydayBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
+import io.mainstay.bench.kv.EtcdBench;
 import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.log.StorageBench;
 import io.mainstay.bench.mqtt.MqttBench;
@@ -45,6 +46,7 @@ import java.util.Optional;
             GatewayBench.class,
             NacosBench.class,
             RedisBench.class,
+            EtcdBench.class,
             MqttBench.class,
             KafkaBench.class,
             RocketMqBench.class,
