@@ -134,6 +134,7 @@ public record RpcMethod<Q, A>(
         public static final int REGISTRY_PULL = 245;
         public static final int REGISTRY_CHANGED = 246;
         public static final int REGISTRY_FULL = 247;
+        public static final int REGISTRY_CHECK_RENEWAL = 260;
 
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,6 +32,7 @@ final class LocalRegistryState implements LocalRegistry {
     private final PushEngine pushEngine;
     private final ProvisionalInstanceOverlay overlay;
     private final LongAdder changes = new LongAdder();
+    private volatile Consumer<ServiceName> changeListener = _ -> {};
 
     /// @param isStillRenewing see [ProvisionalInstanceOverlay]
     LocalRegistryState(
@@ -58,6 +60,10 @@ final class LocalRegistryState implements LocalRegistry {
 
     ProvisionalInstanceOverlay overlay() {
         return overlay;
+    }
+
+    void onChange(Consumer<ServiceName> listener) {
+        changeListener = listener;
     }
 
     long changeCount() {
@@ -95,6 +101,7 @@ final class LocalRegistryState implements LocalRegistry {
     @Override
     public void apply(AppliedChanges applied) {
         overlay.applied(applied);
+        applied.services().forEach(service -> changeListener.accept(service.name()));
         changes.add(applied.changes().size());
     }
 

@@ -31,6 +31,7 @@ import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.balance.ClientLoad;
+import io.mainstay.registry.consul.ConsulCatalog;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.shard.RegistryRecoveryCheck;
@@ -173,6 +174,11 @@ public final class RegistryDomain implements Domain {
                                 registryGroups,
                                 registry.shards(),
                                 context.services().get(ServiceRuntime.class)));
+        context.services()
+                .register(
+                        ConsulCatalog.class,
+                        registry.consulCatalog(
+                                context.services().get(RegistryReadBarrier.class), rpc));
     }
 
     /// Clients belong on the nodes with the role `services`, if there are any.
@@ -221,6 +227,9 @@ public final class RegistryDomain implements Domain {
     @Override
     public void onListening() {
         registry.onListenersOpened();
+        context.services()
+                .get(ConsulCatalog.class)
+                .start(context.services().get(ServiceRuntime.class));
     }
 
     @Override

@@ -121,15 +121,16 @@ final class RegistryProposer {
     /// Proposes an eviction as this leader's own decision. It has no effect if leadership has
     /// moved.
     void proposeEviction(RegistryCommand.Evict evict, Consumer<Result<Long>> done) {
+        proposeAsLeader(evict.key(), eviction(evict.key(), evict.registration()), done);
+    }
+
+    /// Like [#proposeEviction], for any command. A full disk does not reject it.
+    void proposeAsLeader(InstanceKey key, RegistryCommand command, Consumer<Result<Long>> done) {
         if (shards.isActive()) {
-            shards.writer()
-                    .writeAsLeader(
-                            ServiceName.of(evict.key()),
-                            encode(eviction(evict.key(), evict.registration()), true),
-                            done);
+            shards.writer().writeAsLeader(ServiceName.of(key), encode(command, true), done);
             return;
         }
-        int group = groups.groupOf(evict.key().namespace(), evict.key().service());
+        int group = groups.groupOf(key.namespace(), key.service());
         CommandWriter<Result<Long>> writer = writers.get(group);
         if (writer == null) {
             done.accept(
@@ -137,9 +138,7 @@ final class RegistryProposer {
                             Result.Kind.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        writer.writeAsLeader(
-                encode(eviction(evict.key(), evict.registration()), true),
-                result -> done.accept(Result.flatten(result)));
+        writer.writeAsLeader(encode(command, true), result -> done.accept(Result.flatten(result)));
     }
 
     void submit(

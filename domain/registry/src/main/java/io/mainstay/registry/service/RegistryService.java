@@ -38,6 +38,7 @@ import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
+import io.mainstay.registry.consul.ConsulCatalog;
 import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
@@ -551,7 +552,15 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         return pushEngine;
     }
 
-    private ServiceInstancesView subscribedView(ServiceName name) {
+    ConsulCatalog consulCatalog(RegistryReadBarrier barrier, PeerRpc rpc) {
+        return new ConsulCatalog(
+                new RegistryCatalogBackend(
+                        this, barrier, groups, local, routing, proposer, admission),
+                platform.clock(),
+                rpc);
+    }
+
+    ServiceInstancesView subscribedView(ServiceName name) {
         return isSharded() ? shards.loader().subscribedView(name) : local.committedView(name);
     }
 

@@ -209,4 +209,9 @@ public final class ScopeLoader {
             return cache.knownView(slot, name);
         }
     }
+
+    /// Returns the sum of all slots' revisions, which grows with every change.
+    public long revisionSum() {
+        return cache.slots.stream().mapToLong(slot -> slot.revision).sum();
+    }
 }

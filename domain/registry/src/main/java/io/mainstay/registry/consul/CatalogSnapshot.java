@@ -1,0 +1,64 @@
+package io.mainstay.registry.consul;
+
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One service or all of a namespace, with the index for blocking queries. Immutable.
+///
+/// Services are stored in several raft groups, and leave no tombstone. So that any node can decide
+/// whether a client is current, an index also identifies the contents:
+/// ```
+/// service          2 × its revision
+/// absent service   2 × the revision of its raft group + 1
+/// namespace        the sum of all groups' revisions, then 24 bits of a hash of the services' revisions
+/// ```
+public record CatalogSnapshot(
+        long index, boolean isNamespace, Collection<ServiceInstancesView> services) {
+    private static final int HASH_BITS = 24;
+    private static final long HASH_MASK = (1L << HASH_BITS) - 1;
+
+    static long indexOf(long revision) {
+        return 2 * Math.max(1, revision);
+    }
+
+    static CatalogSnapshot ofService(ServiceInstancesView view) {
+        return new CatalogSnapshot(
+                indexOf(view.revision()) + (view.instances().isEmpty() ? 1 : 0),
+                false,
+                List.of(view));
+    }
+
+    /// @param previousIndex is exceeded even if the watermark lags behind the services
+    static CatalogSnapshot ofNamespace(
+            Collection<ServiceInstancesView> services, long watermark, long previousIndex) {
+        long hash = HASH_MASK;
+        for (ServiceInstancesView view : services) {
+            hash = mix(mix(hash + view.service().hashCode()) + view.revision());
+        }
+        long high = Math.max(watermark, (previousIndex >>> HASH_BITS) + 1);
+        return new CatalogSnapshot(high << HASH_BITS | (hash & HASH_MASK), true, services);
+    }
+
+    private static long mix(long value) {
+        long bits = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return bits ^ (bits >>> 27);
+    }
+
+    /// Whether this may differ from the snapshot for which any node has returned `since`.
+    public boolean hasChangedSince(long since) {
+        if (isNamespace) {
+            return ((index ^ since) & HASH_MASK) != 0;
+        }
+        return index % 2 != since % 2 || (index % 2 == 0 && index > since);
+    }
+
+    /// Returns the instances and node records, decoded on demand.
+    public Stream<CatalogEntry> entries() {
+        return services.stream()
+                .flatMap(view -> view.instances().stream())
+                .map(CatalogEntry::effective);
+    }
+}
