@@ -10,6 +10,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.web.CachingHostResolver;
 import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;

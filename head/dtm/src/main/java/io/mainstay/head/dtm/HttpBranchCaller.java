@@ -1,6 +1,8 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.common.outbound.OutboundPolicy;
+import io.mainstay.head.web.CachingHostResolver;
+import io.mainstay.head.web.UriAuthority;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;

@@ -3,6 +3,8 @@ package io.mainstay.head.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.head.web.UriAuthority;
+
 import org.junit.jupiter.api.Test;
 
 import java.net.URI;

@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.head.web;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -9,10 +9,10 @@ import java.net.URISyntaxException;
 /// @param host an IPv6 address is in brackets
 /// @param port the scheme's default if the URI has none
 /// @param user `name:password` from the URI; empty if absent
-record UriAuthority(String host, int port, String user) {
+public record UriAuthority(String host, int port, String user) {
 
     /// @throws URISyntaxException if the host is missing or the port is invalid
-    static UriAuthority of(URI uri) throws URISyntaxException {
+    public static UriAuthority of(URI uri) throws URISyntaxException {
         String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
         int at = authority.lastIndexOf('@');
         String hostAndPort = authority.substring(at + 1);

@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.head.web;
 
 import io.mainstay.platform.Clock;
 import io.vertx.core.Future;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Resolves host names on a worker thread, and caches the addresses for a few seconds. Thread-safe.
-final class CachingHostResolver {
+public final class CachingHostResolver {
 
     private static final long TTL_NANOS = 5_000_000_000L;
     private static final int MAX_ENTRIES = 10_000;
@@ -20,13 +20,13 @@ final class CachingHostResolver {
     private final Clock clock;
     private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
-    CachingHostResolver(Vertx vertx, Clock clock) {
+    public CachingHostResolver(Vertx vertx, Clock clock) {
         this.vertx = vertx;
         this.clock = clock;
     }
 
     /// @param host a name or an IP address; an IPv6 address may be in brackets
-    Future<InetAddress> resolve(String host) {
+    public Future<InetAddress> resolve(String host) {
         CacheEntry cached = cache.get(host);
         if (cached != null && cached.expiresNanos() - clock.nanoTime() > 0) {
             return Future.succeededFuture(cached.address());
