@@ -66,7 +66,7 @@ export type Protocol =
   | "nacos"
   | "redis"
   | "spring-config"
-  | "apollo"
+  | "apollo" | "consul"
   | "rocketmq"
   | "openwire"
   | "stomp"

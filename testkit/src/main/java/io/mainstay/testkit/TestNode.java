@@ -23,6 +23,7 @@ public abstract class TestNode implements AutoCloseable {
                     "etcd",
                     "redis",
                     "redis-sentinel",
+                    "consul",
                     "openwire",
                     "stomp",
                     "stomp-ws",

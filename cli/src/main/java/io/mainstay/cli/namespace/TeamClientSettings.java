@@ -28,6 +28,7 @@ public record TeamClientSettings(String team, String user) {
                     address + " with addAuthInfo(\"digest\", \"" + user + ":PASSWORD\")";
             case "nacos", "etcd", "openwire", "stomp", "mqtt" ->
                     address + " with username " + user + " and PASSWORD";
+            case "consul" -> address + " with TOKEN as the ACL token";
             case "seata" -> address + " with seata.access-key=TOKEN and any seata.secret-key";
             default -> null;
         };

@@ -111,6 +111,11 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Subscriptions of Nacos and streaming clients, about 600 bytes each and 2 KiB per service"),
+    CONSUL_QUERIES(
+            "consul-queries",
+            Branch.BUFFERS,
+            4,
+            "Blocking queries of Consul clients, about 3 KiB each"),
     DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
     EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
     HTTP_STREAMS("http-streams", Branch.BUFFERS, 8, "Other HTTP responses that are sent in chunks"),
@@ -145,6 +150,13 @@ public enum PoolKind {
             Branch.CACHES,
             32,
             "Documents and notifications in the format of Nacos"),
+    CONSUL_RESPONSES(
+            "consul-responses", Branch.CACHES, 8, "Catalog and health responses of Consul"),
+    CONSUL_PREFIXES(
+            "consul-prefixes",
+            Branch.CACHES,
+            64,
+            "Indexes of the key prefixes that Consul clients read"),
     APOLLO_NAMES(
             "apollo-names",
             Branch.CACHES,

@@ -9,6 +9,7 @@ import io.mainstay.head.amqp10.Amqp10Connection;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.config.apollo.ApolloHeadFactory;
 import io.mainstay.head.config.spring.SpringConfigHeadFactory;
+import io.mainstay.head.consul.ConsulHeadFactory;
 import io.mainstay.head.dtm.DtmGrpcHeadFactory;
 import io.mainstay.head.dtm.DtmHeadFactory;
 import io.mainstay.head.etcd.EtcdHeadFactory;
@@ -72,6 +73,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new GrpcHeadFactory(),
                             new SpringConfigHeadFactory(),
                             new ApolloHeadFactory(),
+                            new ConsulHeadFactory(),
                             new AmqpHeadFactory(Amqp10Connection::new),
                             new OpenWireHeadFactory(),
                             new StompHeadFactory(),

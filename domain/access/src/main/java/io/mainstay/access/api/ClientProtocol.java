@@ -31,6 +31,8 @@ public enum ClientProtocol implements NumberedEnum {
     /// Spring Cloud Config Server's API.
     SPRING_CONFIG(12),
     APOLLO(13),
+    /// Consul's HTTP API.
+    CONSUL(22),
     /// RocketMQ's remoting protocol.
     ROCKETMQ(14),
     /// ActiveMQ's protocol for JMS.

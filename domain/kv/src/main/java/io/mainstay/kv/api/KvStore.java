@@ -30,6 +30,9 @@ public interface KvStore {
     /// Runs a [read-only][KvOperation#isReadOnly] operation on a view, in the calling thread.
     Result<KvOutcome> evaluate(KvView view, KvOperation operation);
 
+    /// Runs a Consul transaction. One without writes is a linearizable read.
+    void transact(List<ConsulOperation> operations, Consumer<Result<ConsulOutcome>> done);
+
     /// Drops the history before a revision, and returns the current revision.
     void compact(long revision, Consumer<Result<Long>> done);
 

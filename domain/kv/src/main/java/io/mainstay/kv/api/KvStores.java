@@ -16,6 +16,9 @@ public interface KvStores {
     /// Returns the stores that were ever written, linearizably and sorted by id.
     void list(Consumer<Result<List<KvView>>> done);
 
+    /// Like [#list], from this node's views, which may lag.
+    List<KvView> localViews();
+
     /// Whether this node is in contact with a leader, so that its views advance.
     boolean hasLeader();
 

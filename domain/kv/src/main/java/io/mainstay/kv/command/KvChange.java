@@ -1,6 +1,7 @@
 package io.mainstay.kv.command;
 
 import io.mainstay.common.codec.Tag;
+import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.view.KvEntry;
 import io.mainstay.kv.view.KvLeaseTerms;
@@ -29,4 +30,7 @@ public sealed interface KvChange {
             List<KvEntry> entries,
             boolean overwrites)
             implements KvChange {}
+
+    @Tag(20)
+    record Transact(List<ConsulOperation> operations) implements KvChange {}
 }

@@ -78,6 +78,11 @@ public final class KvService implements KvStores {
     }
 
     @Override
+    public List<KvView> localViews() {
+        return state().sortedViews();
+    }
+
+    @Override
     public boolean hasLeader() {
         return group.hasLiveLeader() && !group.isOutdated();
     }

@@ -1,6 +1,8 @@
 package io.mainstay.kv.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.kv.api.ConsulOperation;
+import io.mainstay.kv.api.ConsulOutcome;
 import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvImportSummary;
 import io.mainstay.kv.api.KvOperation;
@@ -8,6 +10,7 @@ import io.mainstay.kv.api.KvOutcome;
 import io.mainstay.kv.api.KvStore;
 import io.mainstay.kv.api.KvWatch;
 import io.mainstay.kv.command.KvChange;
+import io.mainstay.kv.state.ConsulOperationRunner;
 import io.mainstay.kv.state.KvOperationRunner;
 import io.mainstay.kv.view.KvEntry;
 import io.mainstay.kv.view.KvLease;
@@ -63,6 +66,26 @@ record KvStoreHandle(KvService service, KvStoreId id) implements KvStore {
     @Override
     public Result<KvOutcome> evaluate(KvView view, KvOperation operation) {
         return KvOperationRunner.evaluate(view, operation);
+    }
+
+    @Override
+    public void transact(List<ConsulOperation> operations, Consumer<Result<ConsulOutcome>> done) {
+        if (operations.stream().anyMatch(one -> one.verb().isWrite())) {
+            service.write(
+                    id,
+                    new KvChange.Transact(operations),
+                    operations.stream().noneMatch(one -> one.verb().storesValue()),
+                    ConsulOutcome.class,
+                    done);
+        } else {
+            read(
+                    result ->
+                            done.accept(
+                                    result.map(
+                                            view ->
+                                                    ConsulOperationRunner.evaluate(
+                                                            view, operations))));
+        }
     }
 
     @Override

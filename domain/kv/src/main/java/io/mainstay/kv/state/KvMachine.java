@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.StateMachine.Applied;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kv.api.ConsulOutcome;
 import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.command.KvChange;
@@ -74,7 +75,9 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
         state = KvHistoryTrimmer.trim(state, write.limits(), timeMs);
         KvEditor editor = new KvEditor(state, state.view(write.store()), timeMs);
         Result<?> result = change(editor, write.change());
-        if (!result.isApplied()) {
+        if (!result.isApplied()
+                || (result instanceof Result.Applied<?>(ConsulOutcome outcome)
+                        && !outcome.succeeded())) {
             return result;
         }
         KvState next = editor.finish();
@@ -93,6 +96,8 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
         return switch (change) {
             case KvChange.Execute(KvOperation operation) ->
                     KvOperationRunner.run(editor, operation);
+            case KvChange.Transact(var operations) ->
+                    new Result.Applied<>(ConsulOperationRunner.run(editor, operations));
             case KvChange.Compact(long revision) -> compact(editor, revision);
             case KvChange.Grant(KvLeaseTerms terms) -> grant(editor, terms);
             case KvChange.Revoke revoke -> revoke(editor, revoke);

@@ -1,5 +1,6 @@
 package io.mainstay.registry.consul;
 
+import io.mainstay.registry.api.ConsulInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.util.Collection;
@@ -58,6 +59,13 @@ public record CatalogSnapshot(
     /// Returns the instances and node records, decoded on demand.
     public Stream<CatalogEntry> entries() {
         return services.stream()
+                .flatMap(view -> view.instances().stream())
+                .map(CatalogEntry::effective);
+    }
+
+    public Stream<CatalogEntry> nodeRecords() {
+        return services.stream()
+                .filter(view -> view.service().equals(ConsulInstance.NODES_SERVICE))
                 .flatMap(view -> view.instances().stream())
                 .map(CatalogEntry::effective);
     }

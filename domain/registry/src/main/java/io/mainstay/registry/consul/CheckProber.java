@@ -7,6 +7,9 @@ import java.util.function.BiConsumer;
 
 /// Runs an HTTP or TCP check once.
 public interface CheckProber {
+    /// The max number of probes that a node runs at a time.
+    int MAX_PENDING = 512;
+
     /// Does not block.
     ///
     /// @param done receives the status and the output once, on any thread, within the check's timeout

@@ -40,7 +40,7 @@ final class CheckScheduler {
     static final Duration TICK = Duration.ofMillis(250);
     private static final long MAX_STEP_NANOS = 2 * TICK.toNanos();
     private static final int TICKS_PER_SCAN = 4;
-    private static final int MAX_PENDING_PROBES = 512;
+
     private static final int MAX_WRITES_PER_TICK = 512;
     private static final Logger LOG = LoggerFactory.getLogger(CheckScheduler.class);
 
@@ -236,7 +236,7 @@ final class CheckScheduler {
     }
 
     private synchronized @Nullable Runnable nextProbe() {
-        if (dueProbes.isEmpty() || pendingProbes >= MAX_PENDING_PROBES) {
+        if (dueProbes.isEmpty() || pendingProbes >= CheckProber.MAX_PENDING) {
             return null;
         }
         pendingProbes++;

@@ -55,6 +55,11 @@ public final class ConsulCatalog {
         return known.thenApply(CatalogException::unwrap).thenApply(_ -> true);
     }
 
+    /// See [io.mainstay.registry.api.ServiceRegistry#isKnown].
+    public boolean isKnown(ReadScope scope) {
+        return backend.registry().isKnown(scope);
+    }
+
     /// Reads a service or a namespace that has been awaited.
     public CatalogSnapshot read(ReadScope scope) {
         if (!backend.registry().isKnown(scope)) {

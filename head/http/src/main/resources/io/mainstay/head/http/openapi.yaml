@@ -5534,7 +5534,7 @@ components:
     Protocol:
       description: A protocol that clients log in to, on any of its ports.
       type: string
-      enum: [http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, rocketmq, openwire, stomp, mqtt]
+      enum: [http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, consul, rocketmq, openwire, stomp, mqtt]
     NetworkRule:
       description: A network whose clients use a listener without credentials.
       type: object

@@ -1,0 +1,22 @@
+package io.mainstay.head.consul.kv;
+
+import io.mainstay.head.consul.http.QuerySource;
+import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.view.KvView;
+
+import java.util.concurrent.CompletableFuture;
+
+/// The sessions of a namespace as the source of a blocking query.
+record SessionSource(KvStore store, SessionMonitor monitor) implements QuerySource<KvView> {
+    @Override
+    public CompletableFuture<?> awaitCurrent() {
+        return ConsulStores.read(store);
+    }
+
+    @Override
+    public QuerySource.Reading<KvView> read(long since) {
+        KvView view = store.localView();
+        long index = monitor.indexOf(view);
+        return new QuerySource.Reading<>(view, index, index > since);
+    }
+}
