@@ -36,7 +36,7 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
             case AMQP, OPENWIRE, STOMP, MQTT -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
             case SEATA, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
             case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
-            case HTTP, EUREKA, GRPC, KAFKA, ROCKETMQ, ZOOKEEPER, ETCD, DTM, NACOS, REDIS ->
+            case HTTP, EUREKA, GRPC, CONSUL, KAFKA, ROCKETMQ, ZOOKEEPER, ETCD, DTM, NACOS, REDIS ->
                     List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE);
         };
     }

@@ -89,9 +89,7 @@ final class ConsulHead implements Head {
                 .addTo(router);
         status.addTo(router);
 
-        WebServerConfig web =
-                WebServerConfig.of(context, ConsulHeadFactory.PORT)
-                        .withIdleTimeout(BlockingQueries.MAX_WAIT.plusMinutes(1));
+        WebServerConfig web = WebServerConfig.of(context, ConsulHeadFactory.PORT);
         server = WebServer.start(vertx, web, router::handle);
         endpoint = web.endpoint(server.port());
         tasks =

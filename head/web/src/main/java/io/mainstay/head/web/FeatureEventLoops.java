@@ -14,6 +14,7 @@ public final class FeatureEventLoops implements AutoCloseable {
         ADMIN,
         EUREKA,
         NACOS,
+        CONSUL,
         ETCD,
         /// Spring Cloud Config and Apollo.
         CONFIG,

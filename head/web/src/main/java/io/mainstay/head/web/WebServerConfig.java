@@ -95,25 +95,6 @@ public record WebServerConfig(
                 ProtocolTraffic.untracked(head));
     }
 
-    /// Returns a copy for a protocol whose long polls outlast the default timeout.
-    public WebServerConfig withIdleTimeout(Duration timeout) {
-        return new WebServerConfig(
-                head,
-                host,
-                port,
-                certificate,
-                key,
-                clientCa,
-                tlsOptional,
-                new WebLimits(
-                        limits.requestLineBytes,
-                        limits.headerBytes,
-                        limits.bodyBytes,
-                        limits.headerTimeout,
-                        timeout),
-                traffic);
-    }
-
     public boolean isTls() {
         return certificate != null;
     }

@@ -4,6 +4,7 @@ import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.consul.wire.ConsulException;
 import io.mainstay.head.consul.wire.GoDuration;
+import io.mainstay.head.web.IdleTimeoutSuspension;
 import io.mainstay.platform.Platform;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 ///
 /// A query is registered before it reads, so a change either is in its reading or wakes it.
 public final class BlockingQueries {
-    public static final Duration MAX_WAIT = Duration.ofMinutes(10);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     /// The period of [#confirm]. Below the min of `registry.cache-idle-ms`.
     public static final Duration CONFIRM_INTERVAL = Duration.ofSeconds(5);
@@ -138,6 +139,7 @@ public final class BlockingQueries {
         private long heapBytes = QUERY_BYTES;
         private long timer;
         private Runnable cancelWatch = () -> {};
+        private Runnable resumeIdleTimeout = () -> {};
         private boolean isClosed;
 
         HeldQuery(ConsulCall call, QuerySource<S> source, long since, Consumer<S> respond) {
@@ -170,6 +172,7 @@ public final class BlockingQueries {
                     vertx.setTimer(
                             waitMs + platform.random().nextLong(waitMs / JITTER_DIVISOR + 1),
                             _ -> call.run(() -> poll(true)));
+            resumeIdleTimeout = IdleTimeoutSuspension.begin(request);
             // Runs after any response, and when the client disconnects.
             request.response().endHandler(_ -> close());
             poll(false);
@@ -214,6 +217,7 @@ public final class BlockingQueries {
             if (!isClosed) {
                 isClosed = true;
                 vertx.cancelTimer(timer);
+                resumeIdleTimeout.run();
                 cancelWatch.run();
                 held.computeIfPresent(
                         source,
