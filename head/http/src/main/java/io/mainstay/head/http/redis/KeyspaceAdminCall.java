@@ -3,6 +3,7 @@ package io.mainstay.head.http.redis;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyspaceService;
@@ -88,7 +89,7 @@ record KeyspaceAdminCall(
     /// Names a key for the audit log.
     String describe(byte[] key) {
         return "'%s' of database %d"
-                .formatted(RedisText.encode(key, MAX_AUDITED_KEY_BYTES), database);
+                .formatted(ByteText.encode(key, MAX_AUDITED_KEY_BYTES), database);
     }
 
     /// Writes a change to the audit log. Omits the text of an error, which may quote a value.

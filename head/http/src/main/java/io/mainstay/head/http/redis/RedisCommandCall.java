@@ -3,6 +3,7 @@ package io.mainstay.head.http.redis;
 import io.mainstay.access.api.Action;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
@@ -42,7 +43,7 @@ final class RedisCommandCall {
                                 run(
                                         call,
                                         body.arguments().stream()
-                                                .map(RedisText::decode)
+                                                .map(ByteText::decode)
                                                 .toArray(byte[][]::new)));
     }
 

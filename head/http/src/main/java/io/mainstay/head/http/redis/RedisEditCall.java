@@ -1,6 +1,7 @@
 package io.mainstay.head.http.redis;
 
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.head.http.router.Range;
@@ -198,7 +199,7 @@ final class RedisEditCall {
             throw new BadRequestException(
                     field, field + " is missing", "a string, which may be empty");
         }
-        return RedisText.decode(text == null ? "" : text);
+        return ByteText.decode(text == null ? "" : text);
     }
 
     private static void rejectUnused(String field, boolean isPresent, boolean isUsed)

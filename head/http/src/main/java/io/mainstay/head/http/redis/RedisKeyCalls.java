@@ -7,6 +7,7 @@ import static io.mainstay.head.http.redis.KeyspaceAdminCall.items;
 
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
@@ -35,7 +36,7 @@ final class RedisKeyCalls {
                         "SCAN",
                         request.query("cursor", "0"),
                         "MATCH",
-                        RedisText.decode(request.query("match", "*")),
+                        ByteText.decode(request.query("match", "*")),
                         "COUNT",
                         request.query("count", DEFAULT_COUNT, MAX_COUNT));
         call.executeOne(
@@ -136,7 +137,7 @@ final class RedisKeyCalls {
     }
 
     private static String name(byte[] key) {
-        return RedisText.encode(key, MAX_NAME_BYTES) + (key.length > MAX_NAME_BYTES ? "…" : "");
+        return ByteText.encode(key, MAX_NAME_BYTES) + (key.length > MAX_NAME_BYTES ? "…" : "");
     }
 
     static byte[] key(AdminRequest request) throws BadRequestException {
@@ -145,7 +146,7 @@ final class RedisKeyCalls {
         if (!request.http().params().contains("name")) {
             throw new BadRequestException("name", "name is missing", "the name of a key");
         }
-        return RedisText.decode(name);
+        return ByteText.decode(name);
     }
 
     private static void respondNotFound(KeyspaceAdminCall call) {

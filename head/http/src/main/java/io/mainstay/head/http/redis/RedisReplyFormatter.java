@@ -1,5 +1,6 @@
 package io.mainstay.head.http.redis;
 
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 
@@ -70,6 +71,6 @@ final class RedisReplyFormatter {
     private String encode(byte[] bytes) {
         int room = Math.max(0, MAX_CHARS - text.length());
         truncated |= bytes.length > room;
-        return RedisText.encode(bytes, room);
+        return ByteText.encode(bytes, room);
     }
 }

@@ -4,6 +4,7 @@ import static io.mainstay.head.http.redis.KeyspaceAdminCall.bytes;
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.command;
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.items;
 
+import io.mainstay.head.http.router.ByteText;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 
@@ -60,7 +61,7 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
                             List.of(
                                     new RedisElementJson(
                                             "",
-                                            RedisText.encode(bytes(page), MAX_STRING_BYTES),
+                                            ByteText.encode(bytes(page), MAX_STRING_BYTES),
                                             length > MAX_STRING_BYTES)),
                             null);
             case "hash", "set" ->
@@ -123,8 +124,8 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
 
     private static RedisElementJson element(byte[] label, byte[] value) {
         return new RedisElementJson(
-                RedisText.encode(label, MAX_ELEMENT_BYTES),
-                RedisText.encode(value, MAX_ELEMENT_BYTES),
+                ByteText.encode(label, MAX_ELEMENT_BYTES),
+                ByteText.encode(value, MAX_ELEMENT_BYTES),
                 Math.max(label.length, value.length) > MAX_ELEMENT_BYTES);
     }
 }

@@ -1,7 +1,4 @@
-package io.mainstay.head.http.redis;
-
-import io.mainstay.head.http.router.PayloadText;
-import io.mainstay.keyspace.api.Bytes;
+package io.mainstay.head.http.router;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +8,11 @@ import java.util.HexFormat;
 /// Converts keys and values, which are bytes, to text and back. The text is UTF-8 in which `\xNN`
 /// stands for one byte. Any other backslash is literal, so JSON values and glob patterns read as
 /// they are.
-final class RedisText {
+public final class ByteText {
 
-    private RedisText() {}
+    private ByteText() {}
 
-    static String encode(byte[] bytes, int maxBytes) {
+    public static String encode(byte[] bytes, int maxBytes) {
         int length = Math.min(bytes.length, maxBytes);
         String utf8 =
                 PayloadText.decodeUtf8(ByteBuffer.wrap(bytes, 0, length), length < bytes.length);
@@ -33,8 +30,8 @@ final class RedisText {
         return text.toString();
     }
 
-    static byte[] decode(String text) {
-        String raw = Bytes.latin1(text.getBytes(StandardCharsets.UTF_8));
+    public static byte[] decode(String text) {
+        String raw = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         byte[] bytes = new byte[raw.length()];
         int length = 0;
         for (int i = 0; i < raw.length(); ) {
