@@ -9,7 +9,7 @@ spec:
   selector: { {{- $labels -}} }
   ports:
 {{- range $name, $port := include "mainstay.ports" . | fromYaml }}
-    - {name: {{ $name }}, port: {{ $port }}, targetPort: {{ $name }}}
+    - {name: {{ $name }}, port: {{ $port }}, targetPort: {{ $name }}{{ if hasSuffix "-udp" $name }}, protocol: UDP{{ end }}}
 {{- end }}
 ---
 # Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.

@@ -87,7 +87,7 @@ spec:
 {{- end }}
           ports:
 {{- range $name, $port := include "mainstay.ports" . | fromYaml }}
-            - {name: {{ $name }}, containerPort: {{ $port }}}
+            - {name: {{ $name }}, containerPort: {{ $port }}{{ if hasSuffix "-udp" $name }}, protocol: UDP{{ end }}}
 {{- end }}
 {{- if (.Values.externalKafka).domain }}
             - {name: kafka-external, containerPort: 9094}

@@ -172,7 +172,8 @@ public final class Packager {
     /// Returns the execution parameters of the image.
     private Map<String, Object> imageConfig() throws IOException {
         Map<String, Object> ports = new LinkedHashMap<>();
-        exposedPorts(checkout).forEach(port -> ports.put(port + "/tcp", Map.of()));
+        exposedPorts(checkout)
+                .forEach(port -> ports.put(port.contains("/") ? port : port + "/tcp", Map.of()));
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("User", IMAGE_UID + ":" + IMAGE_UID);
         config.put(

@@ -61,8 +61,18 @@ class ChartTest {
 
         assertThat(ports).hasSizeGreaterThan(8);
         assertThat(RenderedChart.of("mainstay").text())
-                .contains(ports.stream().map(port -> "containerPort: " + port + "}").toList())
-                .contains(ports.stream().map(port -> "port: " + port + ", target").toList());
+                .contains(
+                        ports.stream()
+                                .map(
+                                        port ->
+                                                "containerPort: "
+                                                        + port.replace("/udp", ", protocol: UDP")
+                                                        + "}")
+                                .toList())
+                .contains(
+                        ports.stream()
+                                .map(port -> "port: " + port.replace("/udp", "") + ", target")
+                                .toList());
     }
 
     @Test

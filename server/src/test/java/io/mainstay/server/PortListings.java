@@ -172,7 +172,12 @@ public final class PortListings {
         String ports =
                 rows.stream()
                         .filter(row -> row.base.encryption() != Encryption.ALWAYS)
-                        .map(row -> "" + row.number)
+                        .map(
+                                row ->
+                                        row.number
+                                                + (row.head.usesUdp()
+                                                        ? " " + row.number + "/udp"
+                                                        : ""))
                         .collect(Collectors.joining(" "));
         assertThat(current).contains("\nEXPOSE ");
         return current.replaceFirst("(?m)^EXPOSE .*", "EXPOSE " + ports);
@@ -204,6 +209,9 @@ public final class PortListings {
                 String name = CHART_NAMES.getOrDefault(row.id, row.id);
                 assertThat(name).hasSizeLessThanOrEqualTo(MAX_CHART_NAME_CHARS);
                 lines.append(name).append(": ").append(row.number).append('\n');
+                if (row.head.usesUdp()) {
+                    lines.append(name).append("-udp: ").append(row.number).append('\n');
+                }
             }
         }
         return lines.toString();

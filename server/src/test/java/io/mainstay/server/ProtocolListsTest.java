@@ -37,6 +37,7 @@ class ProtocolListsTest {
                         // Their clients do not send the user's password or token.
                         "gateway",
                         "gateway-tls",
+                        "dns",
                         "apollo",
                         "rocketmq",
                         "rocketmq-broker",

@@ -24,6 +24,7 @@ public abstract class TestNode implements AutoCloseable {
                     "redis",
                     "redis-sentinel",
                     "consul",
+                    "dns",
                     "openwire",
                     "stomp",
                     "stomp-ws",

@@ -116,6 +116,7 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Blocking queries of Consul clients, about 3 KiB each"),
+    DNS_QUERIES("dns-queries", Branch.BUFFERS, 32, "DNS queries that wait for a registry shard"),
     DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
     EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
     HTTP_STREAMS("http-streams", Branch.BUFFERS, 8, "Other HTTP responses that are sent in chunks"),

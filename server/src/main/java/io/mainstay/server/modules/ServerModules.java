@@ -10,6 +10,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.config.apollo.ApolloHeadFactory;
 import io.mainstay.head.config.spring.SpringConfigHeadFactory;
 import io.mainstay.head.consul.ConsulHeadFactory;
+import io.mainstay.head.dns.DnsHeadFactory;
 import io.mainstay.head.dtm.DtmGrpcHeadFactory;
 import io.mainstay.head.dtm.DtmHeadFactory;
 import io.mainstay.head.etcd.EtcdHeadFactory;
@@ -74,6 +75,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new SpringConfigHeadFactory(),
                             new ApolloHeadFactory(),
                             new ConsulHeadFactory(),
+                            new DnsHeadFactory(),
                             new AmqpHeadFactory(Amqp10Connection::new),
                             new OpenWireHeadFactory(),
                             new StompHeadFactory(),

@@ -80,6 +80,7 @@ class HeadDescriptionTest {
         flags.put("data.dir", directory.toString());
         flags.put("journal.segment-bytes", "16MiB");
         flags.put("peer.port", "0");
+        flags.put("dns.namespaces", "default");
         for (HeadFactory head : modules.heads()) {
             flags.put(head.name() + ".enabled", "true");
             for (HeadPort port : head.ports()) {

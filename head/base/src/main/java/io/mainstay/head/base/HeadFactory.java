@@ -28,6 +28,11 @@ public interface HeadFactory {
         return List.of();
     }
 
+    /// Returns whether the head also listens on the UDP ports with the numbers of its [#ports].
+    default boolean usesUdp() {
+        return false;
+    }
+
     /// Returns the head's name in messages and responses, which is the id of its main port.
     default String name() {
         return ports().getFirst().id();

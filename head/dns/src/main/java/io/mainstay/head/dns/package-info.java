@@ -1,4 +1,5 @@
 /// An authoritative DNS server for the registry's services, with Consul's names.
+/// It never recurses. Start with [DnsResponder].
 @NullMarked
 package io.mainstay.head.dns;
 

@@ -8,6 +8,7 @@ import io.mainstay.head.base.RenewingKeyManager;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -23,11 +24,13 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -195,6 +198,28 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         listeners.add(bound.channel());
         int boundPort = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         return new Endpoint(port.id(), port.scheme(), port.host(), boundPort);
+    }
+
+    /// Also receives the UDP datagrams of an endpoint's address and port, on one of the event loops.
+    public void listenOnUdp(Endpoint endpoint, ChannelHandler handler)
+            throws PortUnavailableException {
+        SocketProtocolFamily family =
+                BindAddress.isIpv4(endpoint.host()) ? SocketProtocolFamily.INET : null;
+        ChannelFactory<Channel> channels =
+                () -> epoll ? new EpollDatagramChannel(family) : new NioDatagramChannel(family);
+        ChannelFuture bound =
+                new Bootstrap()
+                        .group(loops)
+                        .channelFactory(channels)
+                        .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                        .handler(handler)
+                        .bind(endpoint.host(), endpoint.port())
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw PortUnavailableException.of(
+                    endpoint.id(), endpoint.host(), endpoint.port(), bound.cause());
+        }
+        listeners.add(bound.channel());
     }
 
     private static PortUnavailableException unavailable(TcpPort port, Throwable cause) {

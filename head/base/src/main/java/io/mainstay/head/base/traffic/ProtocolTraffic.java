@@ -81,6 +81,11 @@ public final class ProtocolTraffic {
         return connection;
     }
 
+    /// Returns counters for requests that belong to no connection, as over UDP.
+    public ClientTraffic connectionless() {
+        return new ClientTraffic(this, 0, null, null, 0);
+    }
+
     ProtocolTraffic moveConnectionTo(String otherName) {
         ProtocolTraffic other = monitor.protocol(otherName);
         connections.decrementAndGet();

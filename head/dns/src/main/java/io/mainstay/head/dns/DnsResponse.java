@@ -1,0 +1,158 @@
+package io.mainstay.head.dns;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// Builds one response within a size limit. Answers take precedence over additional records.
+final class DnsResponse {
+    private static final int AUTHORITATIVE_FLAG = 0x400;
+    private static final int TRUNCATED_FLAG = 0x200;
+
+    /// The flags "recursion desired" and "checking disabled".
+    private static final int ECHOED_FLAGS = 0x110;
+
+    private static final int POINTER = 0xc000;
+    private static final int MAX_POINTER_POSITION = 0x3fff;
+    private static final int RECORD_HEADER_BYTES = 12;
+    private static final int OPT_BYTES = 11;
+    private static final int EXTENDED_ERROR_OPTION = 15;
+
+    private final DnsQuery query;
+    private final int limitBytes;
+    private final int ttlSeconds;
+    private final ByteBuf out = Unpooled.buffer();
+    private final Set<DnsRecord> answers = new HashSet<>();
+
+    /// The addresses of SRV targets, and the position of each target's name.
+    private final Map<DnsRecord, Integer> targets = new LinkedHashMap<>();
+
+    private DnsCode code = DnsCode.NO_ERROR;
+    private String reason = "";
+    private boolean isTruncated;
+
+    DnsResponse(DnsQuery query, int maxBytes, int ttlSeconds) {
+        this.query = query;
+        this.ttlSeconds = ttlSeconds;
+        limitBytes = maxBytes - (query.udpBytes() > 0 ? OPT_BYTES : 0);
+        out.writeZero(DnsQuery.HEADER_BYTES);
+        if (query.hasQuestion()) {
+            out.writeBytes(DnsRecord.encodeName(query.labels()))
+                    .writeShort(query.type())
+                    .writeShort(query.recordClass());
+        }
+    }
+
+    DnsQuery query() {
+        return query;
+    }
+
+    boolean isTruncated() {
+        return isTruncated;
+    }
+
+    boolean isEmpty() {
+        return answers.isEmpty();
+    }
+
+    boolean isError() {
+        return !code.isAuthoritative();
+    }
+
+    /// @param text an extended DNS error (RFC 8914), in at most 200 ASCII characters; empty for none
+    void fail(DnsCode failure, String text) {
+        code = failure;
+        reason = text;
+    }
+
+    /// Adds an answer unless it is a duplicate. If it does not fit, the response becomes truncated.
+    void add(DnsRecord answer) {
+        if (answers.contains(answer)) {
+            return;
+        }
+        if (tryWrite(DnsQuery.HEADER_BYTES, answer, ttlSeconds)) {
+            answers.add(answer);
+        } else {
+            isTruncated = true;
+        }
+    }
+
+    /// Adds an SRV record, and the address of its target if room is left in the end.
+    void add(DnsRecord service, DnsRecord address) {
+        int target = out.writerIndex() + RECORD_HEADER_BYTES + DnsRecord.SRV_NUMBERS_BYTES;
+        add(service);
+        if (target < out.writerIndex() && target <= MAX_POINTER_POSITION) {
+            targets.putIfAbsent(address, target);
+        }
+    }
+
+    private boolean tryWrite(int namePosition, DnsRecord record, int ttl) {
+        byte[] data = record.data().array();
+        if (out.writerIndex() + RECORD_HEADER_BYTES + data.length > limitBytes) {
+            return false;
+        }
+        out.writeShort(POINTER | namePosition)
+                .writeShort(record.type())
+                .writeShort(DnsQuery.CLASS_IN)
+                .writeInt(ttl)
+                .writeShort(data.length)
+                .writeBytes(data);
+        return true;
+    }
+
+    /// Completes the message. An authoritative response without answers gets the zone's SOA record.
+    ByteBuf finish(String domain) {
+        int authorities = 0;
+        if (code.isAuthoritative() && answers.isEmpty() && !isTruncated) {
+            // The question's name ends with the domain, and its type and class follow.
+            int domainPosition =
+                    out.writerIndex() - Integer.BYTES - DnsRecord.encodeName(domain).length;
+            authorities = tryWrite(domainPosition, DnsRecord.startOfAuthority(domain), 0) ? 1 : 0;
+        }
+        int additionals = 0;
+        for (Map.Entry<DnsRecord, Integer> target : targets.entrySet()) {
+            additionals += tryWrite(target.getValue(), target.getKey(), ttlSeconds) ? 1 : 0;
+        }
+        if (query.udpBytes() > 0) {
+            writeEdns();
+            additionals++;
+        }
+        int flags =
+                DnsQuery.RESPONSE_FLAG
+                        | (query.flags() & (DnsQuery.OPCODE_MASK | ECHOED_FLAGS))
+                        | (code.isAuthoritative() ? AUTHORITATIVE_FLAG : 0)
+                        | (isTruncated ? TRUNCATED_FLAG : 0)
+                        | (code.number & 0xf);
+        int end = out.writerIndex();
+        return out.writerIndex(0)
+                .writeShort(query.id())
+                .writeShort(flags)
+                .writeShort(query.hasQuestion() ? 1 : 0)
+                .writeShort(answers.size())
+                .writeShort(authorities)
+                .writeShort(additionals)
+                .writerIndex(end);
+    }
+
+    private void writeEdns() {
+        out.writeByte(0)
+                .writeShort(DnsRecord.OPT)
+                .writeShort(DnsDatagramHandler.MAX_RESPONSE_BYTES)
+                .writeInt((code.number >> 4) << 24);
+        if (reason.isEmpty()) {
+            out.writeShort(0);
+            return;
+        }
+        int optionBytes = Short.BYTES + reason.length();
+        out.writeShort(2 * Short.BYTES + optionBytes)
+                .writeShort(EXTENDED_ERROR_OPTION)
+                .writeShort(optionBytes)
+                .writeShort(0)
+                .writeCharSequence(reason, StandardCharsets.US_ASCII);
+    }
+}
