@@ -20,6 +20,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kv</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>

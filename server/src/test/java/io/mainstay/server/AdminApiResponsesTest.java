@@ -49,6 +49,8 @@ class AdminApiResponsesTest {
                     "/messaging/mqtt/sessions",
                     "/messaging/mqtt/retained",
                     "/messaging/jms/scheduled",
+                    "/kv/keys",
+                    "/kv/leases",
                     "/redis/databases/{database}/keys",
                     "/redis/databases/{database}/key",
                     "/rocketmq/groups/{group}/dead-letters",

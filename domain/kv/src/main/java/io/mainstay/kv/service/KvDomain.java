@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
@@ -163,6 +164,15 @@ public final class KvDomain implements Domain {
                         "mainstay.kv.expirations",
                         "Leases that this node has expired as the leader"),
                 () -> service().leases().expiredCount());
+    }
+
+    @Override
+    public Map<String, Object> overview() {
+        return Map.of(
+                "keys",
+                sum(view -> view.entries().size()),
+                "leases",
+                sum(view -> view.leases().size()));
     }
 
     private long sum(ToLongFunction<KvView> metric) {

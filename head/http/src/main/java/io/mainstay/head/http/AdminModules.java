@@ -5,6 +5,7 @@ import io.mainstay.head.http.cluster.ClusterRoutes;
 import io.mainstay.head.http.coordination.CoordinationRoutes;
 import io.mainstay.head.http.documents.DocumentRoutes;
 import io.mainstay.head.http.gateway.GatewayRoutes;
+import io.mainstay.head.http.kv.KvRoutes;
 import io.mainstay.head.http.messaging.MessagingRoutes;
 import io.mainstay.head.http.node.NodeRoutes;
 import io.mainstay.head.http.redis.RedisRoutes;
@@ -35,6 +36,7 @@ final class AdminModules {
                     RocketMqRoutes::of,
                     CoordinationRoutes::of,
                     RedisRoutes::of,
+                    KvRoutes::of,
                     GatewayRoutes::of,
                     DocumentRoutes::of,
                     TransactionRoutes::of);

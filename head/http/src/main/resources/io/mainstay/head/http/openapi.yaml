@@ -34,6 +34,8 @@ tags:
     description: Namespaces and their quotas.
   - name: registry
     description: Services and their instances.
+  - name: kv
+    description: The keys and leases of etcd and Consul. Keys are UTF-8 text in which `\xNN` stands for one byte.
   - name: redis
     description: The Redis keyspace. Keys and values are UTF-8 text in which `\xNN` stands for one byte.
   - name: documents
@@ -1839,6 +1841,138 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409": { $ref: "#/components/responses/Conflict" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/kv/keys:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/KvStore"
+    get:
+      tags: [kv]
+      operationId: kvKeys
+      summary: Lists keys in byte order, with the first 100 bytes of each value. Requires the OPERATOR or SERVICE role.
+      parameters:
+        - { name: prefix, in: query, description: The start of the keys., schema: { type: string } }
+        - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
+        - { name: pageSize, in: query, description: The max number of items., schema: { type: integer, minimum: 1, maximum: 500, default: 100 } }
+      responses:
+        "200":
+          description: One page.
+          content: { application/json: { schema: { $ref: "#/components/schemas/KvKeys" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/kv/keys/{key}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/KvStore"
+      - { name: key, in: path, required: true, description: The key., schema: { type: string } }
+    get:
+      tags: [kv]
+      operationId: kvKey
+      summary: Returns a key with its whole value. Requires the OPERATOR or SERVICE role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/KvKey" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    put:
+      tags: [kv]
+      operationId: putKvKey
+      summary: Writes a value. An existing key keeps its lease and flags. Requires the OPERATOR or SERVICE role.
+      parameters:
+        - $ref: "#/components/parameters/IfMatch"
+        - $ref: "#/components/parameters/OnlyNew"
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/KvValue" } } }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [kv]
+      operationId: deleteKvKey
+      summary: Deletes a key. Requires the OPERATOR or SERVICE role.
+      parameters:
+        - $ref: "#/components/parameters/IfMatch"
+      responses:
+        "200":
+          description: The key is deleted.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/kv/leases:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/KvStore"
+    get:
+      tags: [kv]
+      operationId: kvLeases
+      summary: Lists etcd's leases or Consul's sessions. Requires the VIEWER or SERVICE role.
+      parameters:
+        - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
+        - { name: pageSize, in: query, description: The max number of items., schema: { type: integer, minimum: 1, maximum: 500, default: 100 } }
+      responses:
+        "200":
+          description: One page.
+          content: { application/json: { schema: { $ref: "#/components/schemas/KvLeases" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/kv/leases/{id}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/KvStore"
+      - { name: id, in: path, required: true, description: The id in hexadecimal., schema: { type: string } }
+    delete:
+      tags: [kv]
+      operationId: revokeKvLease
+      summary: Ends a lease or a session, and deletes or releases its keys. Requires the OPERATOR or SERVICE role.
+      responses:
+        "200":
+          description: The lease is revoked.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/kv/import:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/KvStore"
+    post:
+      tags: [kv]
+      operationId: importKvKeys
+      summary: Writes another server's keys with their revisions, and compacts the history. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/KvImportBatch" } } }
+      responses:
+        "200":
+          description: The batch is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/KvImport" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/redis:
@@ -4844,6 +4978,7 @@ components:
     token: { type: http, scheme: bearer }
     session: { type: apiKey, in: cookie, name: mainstay-8700, description: The number in the cookie name is the listener's port. }
   parameters:
+    KvStore: { name: store, in: query, description: The protocol whose store is meant., schema: { type: string, enum: [etcd, consul], default: etcd } }
     Gid: { name: gid, in: path, required: true, description: The global transaction id., schema: { type: string, maxLength: 128 } }
     Node: { name: node, in: path, required: true, description: The node name or number., schema: { type: string } }
     Vhost:
@@ -5500,6 +5635,7 @@ components:
             log: { $ref: "#/components/schemas/TopicStats" }
             coordination: { $ref: "#/components/schemas/CoordinationStats" }
             gateway: { $ref: "#/components/schemas/GatewayStats" }
+            kv: { $ref: "#/components/schemas/KvStats" }
             keyspace: { $ref: "#/components/schemas/KeyspaceStats" }
             configuration: { $ref: "#/components/schemas/ConfigurationStats" }
             transactions: { $ref: "#/components/schemas/TransactionStats" }
@@ -5534,7 +5670,7 @@ components:
     Protocol:
       description: A protocol that clients log in to, on any of its ports.
       type: string
-      enum: [http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, consul, rocketmq, openwire, stomp, mqtt]
+      enum: [http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, consul, rocketmq, openwire, stomp, mqtt, etcd]
     NetworkRule:
       description: A network whose clients use a listener without credentials.
       type: object
@@ -7260,6 +7396,95 @@ components:
         ttlMs: { type: integer, description: "Absent if the key does not expire." }
         expiresAtMs: { type: integer, description: "The end of the TTL, by the clock of the cluster." }
         bytes: { type: integer }
+    KvStats:
+      description: The totals of etcd and Consul in all namespaces.
+      type: object
+      required: [keys, leases]
+      properties:
+        keys: { type: integer, format: int64 }
+        leases: { type: integer, format: int64 }
+    KvKey:
+      description: A key of etcd or Consul.
+      type: object
+      required: [key, value, encoding, truncated, bytes, createRevision, modRevision, version]
+      properties:
+        key: { type: string }
+        value: { type: string }
+        encoding: { type: string, description: "`utf8` or `base64`." }
+        truncated: { type: boolean }
+        bytes: { type: integer, description: "The size of the whole value." }
+        createRevision: { type: integer, format: int64 }
+        modRevision: { type: integer, format: int64 }
+        version: { type: integer, format: int64 }
+        lease: { type: string, description: "The id of its lease or session." }
+    KvKeys:
+      description: One page of keys.
+      type: object
+      required: [items, total, revision]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/KvKey" } }
+        total: { type: integer, description: "The number of keys with the prefix." }
+        revision: { type: integer, format: int64, description: "The store's revision." }
+        cursor: { type: string, description: "Absent on the last page." }
+    KvValue:
+      description: The new value of a key.
+      type: object
+      required: [value]
+      properties:
+        value: { type: string }
+    KvLease:
+      description: A lease of etcd or a session of Consul.
+      type: object
+      required: [id, ttlMs, keys]
+      properties:
+        id: { type: string }
+        ttlMs: { type: integer, format: int64, description: "The granted TTL; 0 for none." }
+        keys: { type: integer }
+        firstKey: { type: string, description: "Up to 200 bytes of it." }
+    KvLeases:
+      description: One page of leases.
+      type: object
+      required: [items, total]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/KvLease" } }
+        total: { type: integer }
+        cursor: { type: string, description: "Absent on the last page." }
+    KvImportBatch:
+      description: Up to 1,000 keys and leases, in at most 4 MiB.
+      type: object
+      required: [revision, keys, leases]
+      properties:
+        revision: { type: integer, format: int64, description: "The source's revision. Later ones are higher." }
+        keys: { type: array, items: { $ref: "#/components/schemas/KvImportedKey" } }
+        leases: { type: array, items: { $ref: "#/components/schemas/KvImportedLease" } }
+    KvImportedKey:
+      description: A key of the source.
+      type: object
+      required: [key, createRevision, modRevision, version]
+      properties:
+        key: { type: string, description: "In base64." }
+        value: { type: string, description: "In base64." }
+        createRevision: { type: integer, format: int64 }
+        modRevision: { type: integer, format: int64 }
+        version: { type: integer, format: int64 }
+        lease: { type: integer, format: int64, description: "A lease of this or an earlier batch." }
+        flags: { type: integer, format: int64 }
+        lockIndex: { type: integer, format: int64 }
+    KvImportedLease:
+      description: A lease of etcd.
+      type: object
+      required: [id, ttlMs]
+      properties:
+        id: { type: integer, format: int64 }
+        ttlMs: { type: integer, format: int64 }
+    KvImport:
+      description: The result of one batch.
+      type: object
+      required: [revision, imported, expired]
+      properties:
+        revision: { type: integer, format: int64 }
+        imported: { type: integer }
+        expired: { type: integer, description: "Keys that were skipped because their lease does not exist." }
     RedisKeys:
       description: One step of a scan.
       type: object

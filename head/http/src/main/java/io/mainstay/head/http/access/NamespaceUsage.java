@@ -11,6 +11,8 @@ import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.kv.api.KvStores;
+import io.mainstay.kv.view.KvView;
 import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.service.RegistryReadBarrier;
@@ -68,6 +70,11 @@ final class NamespaceUsage {
                     Quota.REDIS_BYTES.externalName(),
                     keyspace.stats().thenApply(stats -> redisBytes(stats, namespace)));
         }
+        if (context.find(KvStores.class) instanceof KvStores stores) {
+            CompletableFuture<List<KvView>> views = new CompletableFuture<>();
+            stores.list(result -> result.complete(views));
+            counts.put("kv-bytes", views.thenApply(all -> kvBytes(all, namespace)));
+        }
         ServiceRegistry registry = context.get(ServiceRegistry.class);
         if (registry.isSharded()) {
             CompletableFuture<Result.Empty> listed = new CompletableFuture<>();
@@ -112,6 +119,13 @@ final class NamespaceUsage {
                 reader -> count.complete(reader.counts().getOrDefault(namespace, 0)),
                 message -> count.completeExceptionally(new IOException(message)));
         return count;
+    }
+
+    private static long kvBytes(List<KvView> views, String namespace) {
+        return views.stream()
+                .filter(view -> view.id().namespace().equals(namespace))
+                .mapToLong(view -> view.entries().usedBytes() + view.leases().usedBytes())
+                .sum();
     }
 
     private static long redisBytes(KeyspaceStats stats, String namespace) {
