@@ -107,6 +107,15 @@ public final class AdminClient {
         return call("GET", path, null);
     }
 
+    /// Returns the `Authorization` header, for a request to another listener of the same node.
+    public @Nullable String authorization() {
+        return authorization;
+    }
+
+    public @Nullable SSLContext sslContext() {
+        return sslContext;
+    }
+
     /// A response body and its `ETag`, which is null if the node sends none.
     record Versioned(@Nullable Object body, @Nullable String etag) {}
 

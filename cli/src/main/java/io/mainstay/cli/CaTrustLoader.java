@@ -11,6 +11,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
 
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -21,6 +22,11 @@ public final class CaTrustLoader {
 
     /// @param option the option that named the file, for error messages
     public static SSLContext load(String option, String file) {
+        return load(option, file, new KeyManager[0]);
+    }
+
+    /// @param keys supply a client certificate
+    public static SSLContext load(String option, String file, KeyManager[] keys) {
         Collection<? extends Certificate> certificates;
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             certificates = CertificateFactory.getInstance("X.509").generateCertificates(in);
@@ -31,13 +37,14 @@ public final class CaTrustLoader {
             throw invalidCaFile(option, file, "the file contains no certificate", null);
         }
         try {
-            return sslContext(certificates);
+            return sslContext(certificates, keys);
         } catch (IOException | GeneralSecurityException e) {
             throw invalidCaFile(option, file, e.toString(), e);
         }
     }
 
-    private static SSLContext sslContext(Collection<? extends Certificate> certificates)
+    private static SSLContext sslContext(
+            Collection<? extends Certificate> certificates, KeyManager[] keys)
             throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
@@ -48,7 +55,7 @@ public final class CaTrustLoader {
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(keys, trust.getTrustManagers(), null);
         return context;
     }
 

@@ -34,6 +34,9 @@ final class FeatureSummary {
                                 count("log.records", "record"),
                                 bytes("log.bytes")));
         row("redis", "keyspace", count("keyspace.keys", "key") + ", " + bytes("keyspace.bytes"));
+        if (number("kv.keys") + number("kv.leases") > 0) {
+            table.row("etcd, consul", count("kv.keys", "key") + ", " + count("kv.leases", "lease"));
+        }
         row(
                 "coordination",
                 "coordination",

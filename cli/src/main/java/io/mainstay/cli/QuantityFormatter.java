@@ -54,7 +54,7 @@ public final class QuantityFormatter {
     }
 
     /// Like [#plural(long, String)], with thousands separators: `1,200 queues`.
-    static String groupedPlural(long count, String noun) {
+    public static String groupedPlural(long count, String noun) {
         return count(count) + " " + inflect(count, noun);
     }
 

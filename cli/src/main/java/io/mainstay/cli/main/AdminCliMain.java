@@ -13,6 +13,7 @@ import io.mainstay.cli.coordination.CoordinationCommands;
 import io.mainstay.cli.document.DocumentCli;
 import io.mainstay.cli.gateway.RouteCli;
 import io.mainstay.cli.job.JobCli;
+import io.mainstay.cli.kv.KvCli;
 import io.mainstay.cli.log.TopicAndGroupCommands;
 import io.mainstay.cli.messaging.MessagingCommands;
 import io.mainstay.cli.namespace.NamespaceCli;
@@ -65,6 +66,7 @@ public final class AdminCliMain {
                 .add("route", RouteCli::new)
                 .add("document", DocumentCli::new)
                 .add("redis", RedisCli::new)
+                .add("kv", KvCli::new)
                 .add("transaction", TransactionCli::new)
                 .add("job", JobCli::new)
                 .add("rocketmq", RocketMqCli::new)

@@ -1,0 +1,118 @@
+package io.mainstay.it.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.cli.ExitCode;
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.TestScale;
+import io.mainstay.testkit.EtcdServer;
+import io.mainstay.testkit.TestNode;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Imports from a real etcd, and manages the result with `mainstay kv`.
+class EtcdImportTest {
+    private static final String ALL = "{'key':'AA==','range_end':'AA=='}";
+
+    @TempDir Path directory;
+
+    private static String kv(TestNode node, int exitCode, String arguments) {
+        CliRunner.Result result =
+                new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()))
+                        .run(("kv " + arguments).split(" "));
+        assertThat(result.exitCode()).as(result.toString()).isEqualTo(exitCode);
+        return result.out() + result.err();
+    }
+
+    @Test
+    void keysKeepTheirRevisionsAndLeases() throws Exception {
+        EtcdPrograms.require(EtcdServer.PROGRAM);
+        try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
+                TestNode node = EmbeddedNode.start(directory, EtcdJsonClient.ENABLED)) {
+            EtcdJsonClient source = EtcdJsonClient.at(etcd.url());
+            EtcdJsonClient target = EtcdJsonClient.of(node);
+            for (int batch = 0; batch < TestScale.of(11, 210, 210); batch++) {
+                source.ok(
+                        "kv/txn",
+                        "{'success':[%s]}",
+                        IntStream.range(batch * 100, batch * 100 + 100)
+                                .mapToObj("{'request_put':{'key':<n/%d>}}"::formatted)
+                                .collect(Collectors.joining(",")));
+            }
+            source.ok("kv/put", "{'key':'AP8=','value':'/wA='}");
+            source.ok("lease/grant", "{'ID':255,'TTL':3600}");
+            source.ok("kv/put", "{'key':</db/leader>,'lease':255}");
+            source.put("large", "x".repeat(1_500_000));
+            long revision = source.put("n/1", "订单");
+
+            kv(node, ExitCode.OK, "import-etcd " + etcd.url());
+
+            assertThat(
+                            target.ok("kv/range", ALL)
+                                    .get("kvs")
+                                    .equals(source.ok("kv/range", ALL).get("kvs")))
+                    .as("all keys are equal")
+                    .isTrue();
+            assertThat(target.put("n/1", "later")).isGreaterThan(revision);
+            kv(node, ExitCode.CONFLICT, "import-etcd " + etcd.url());
+            kv(node, ExitCode.OK, "import-etcd --merge --prefix n/1 " + etcd.url());
+            assertThat(EtcdJsonClient.text(target.get("n/1").get("value"))).isEqualTo("订单");
+            assertThat(
+                            kv(node, ExitCode.OK, "list --store etcd --prefix n/")
+                                    .lines()
+                                    .filter(line -> line.startsWith("n/")))
+                    .doesNotHaveDuplicates()
+                    .hasSize(TestScale.of(1_100, 21_000, 21_000));
+            assertVerbs(node, target);
+        }
+    }
+
+    private static void assertVerbs(TestNode node, EtcdJsonClient target) throws Exception {
+        assertThat(kv(node, ExitCode.OK, "show --store etcd \\x00\\xff"))
+                .contains("/wA=", "base64");
+        kv(node, ExitCode.NOT_FOUND, "show --store consul /db/leader");
+        kv(node, ExitCode.CONFLICT, "create --store etcd /db/leader b");
+        kv(node, ExitCode.NOT_FOUND, "update --store etcd /db/other b");
+        kv(node, ExitCode.OK, "update --store etcd /db/leader b");
+        assertThat(kv(node, ExitCode.OK, "lease show --store etcd 00000000000000ff"))
+                .contains("/db/leader");
+        kv(node, ExitCode.OK, "lease delete --store etcd ff --yes");
+        assertThat(target.get("/db/leader").isMissingNode()).isTrue();
+        kv(node, ExitCode.OK, "delete --store etcd large");
+        kv(node, ExitCode.NOT_FOUND, "delete --store etcd large");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void sourceWithUsersNeedsALogin() throws Exception {
+        EtcdPrograms.require(EtcdServer.PROGRAM);
+        try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
+                TestNode node = EmbeddedNode.start(directory)) {
+            for (String command : List.of("put a b", "user add root:secret", "auth enable")) {
+                EtcdPrograms.etcdctl(etcd.url(), command);
+            }
+
+            kv(node, ExitCode.AUTH, "import-etcd " + etcd.url());
+            new CliRunner(directory)
+                    .run(
+                            Map.of("ETCD_PASSWORD", "secret"),
+                            "kv",
+                            "import-etcd",
+                            etcd.url(),
+                            "--etcd-user=root",
+                            "--server=" + node.httpUrl());
+
+            kv(node, ExitCode.OK, "show --store etcd a");
+        }
+    }
+}
