@@ -15,6 +15,8 @@ const TITLES: Record<string, string> = {
   access: t("Users, ACLs and quotas"),
   routes: t("Gateway routes"),
   mqtt: t("MQTT sessions and retained messages"),
+  kv: t("etcd and Consul keys"),
+  kvHistory: t("Past revisions of etcd and Consul keys"),
   transactions: t("Open transactions"),
   endedTransactions: t("Finished transactions"),
   rowLocks: t("Row locks"),

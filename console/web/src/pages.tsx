@@ -4,8 +4,9 @@ import { Connections } from "./client-connections";
 import { Coordination } from "./coordination";
 import { Documents } from "./documents/list";
 import { Exchange, Exchanges } from "./exchanges";
-import { t } from "./i18n";
+import { t, verbatim } from "./i18n";
 import { Jobs } from "./jobs";
+import { KvPage } from "./kv/page";
 import { live } from "./live";
 import { ServiceMap } from "./map/page";
 import { Jms } from "./mqtt-jms/jms";
@@ -56,6 +57,8 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
 
   { name: "coordination", title: t("Coordination"), section: "data", render: (names) => <Coordination names={names} /> },
   { name: "redis", title: "Redis", section: "data", needsUser: true, render: ([database = ""]) => <Redis number={Number(database)} /> },
+  { name: "etcd", title: verbatim("etcd"), section: "data", needsUser: true, render: (names) => <KvPage key="etcd" store="etcd" names={names} /> },
+  { name: "consul", title: verbatim("Consul"), section: "data", needsUser: true, render: (names) => <KvPage key="consul" store="consul" names={names} /> },
 
   { name: "nodes", title: t("Nodes"), section: "cluster", render: () => <Nodes /> },
   { name: "connections", title: t("Connections"), section: "cluster", needsUser: true, render: ([id = ""]) => <Connections id={id} /> },

@@ -35,7 +35,7 @@ const READ_TIMEOUT_MS = 5_000;
 const WRITE_TIMEOUT_MS = 30_000;
 
 /** The paths of the resources that are in the selected namespace. Registry calls name it themselves. */
-const NAMESPACED = /^(messaging\/(topics|groups|acls)|documents|document-archive|jobs|coordination|redis|rocketmq|transactions|gateway\/routes)\b/;
+const NAMESPACED = /^(messaging\/(topics|groups|acls)|documents|document-archive|jobs|coordination|redis|kv|rocketmq|transactions|gateway\/routes)\b/;
 
 let selectedNamespace = "";
 

@@ -45,6 +45,7 @@ export type Overview = NodeSummary & {
   log?: TopicStats;
   coordination?: CoordinationStats;
   gateway?: GatewayStats;
+  kv?: KvStats;
   keyspace?: KeyspaceStats;
   configuration?: ConfigurationStats;
   transactions?: TransactionStats;
@@ -1123,6 +1124,13 @@ export interface TransactionStats {
   oldestMs: number;
   succeeded: number;
   failed: number;
+}
+/**
+ * The totals of etcd and Consul in all namespaces.
+ */
+export interface KvStats {
+  keys: number;
+  leases: number;
 }
 /**
  * The identity of the caller.
@@ -3529,6 +3537,130 @@ export interface RedisKey {
    */
   expiresAtMs?: number;
   bytes: number;
+}
+/**
+ * A key of etcd or Consul.
+ */
+export interface KvKey {
+  key: string;
+  value: string;
+  /**
+   * `utf8` or `base64`.
+   */
+  encoding: string;
+  truncated: boolean;
+  /**
+   * The size of the whole value.
+   */
+  bytes: number;
+  createRevision: number;
+  modRevision: number;
+  version: number;
+  /**
+   * The id of its lease or session.
+   */
+  lease?: string;
+}
+/**
+ * One page of keys.
+ */
+export interface KvKeys {
+  items: KvKey[];
+  /**
+   * The number of keys with the prefix.
+   */
+  total: number;
+  /**
+   * The store's revision.
+   */
+  revision: number;
+  /**
+   * Absent on the last page.
+   */
+  cursor?: string;
+}
+/**
+ * The new value of a key.
+ */
+export interface KvValue {
+  value: string;
+}
+/**
+ * A lease of etcd or a session of Consul.
+ */
+export interface KvLease {
+  id: string;
+  /**
+   * The granted TTL; 0 for none.
+   */
+  ttlMs: number;
+  keys: number;
+  /**
+   * Up to 200 bytes of it.
+   */
+  firstKey?: string;
+}
+/**
+ * One page of leases.
+ */
+export interface KvLeases {
+  items: KvLease[];
+  total: number;
+  /**
+   * Absent on the last page.
+   */
+  cursor?: string;
+}
+/**
+ * Up to 1,000 keys and leases, in at most 4 MiB.
+ */
+export interface KvImportBatch {
+  /**
+   * The source's revision. Later ones are higher.
+   */
+  revision: number;
+  keys: KvImportedKey[];
+  leases: KvImportedLease[];
+}
+/**
+ * A key of the source.
+ */
+export interface KvImportedKey {
+  /**
+   * In base64.
+   */
+  key: string;
+  /**
+   * In base64.
+   */
+  value?: string;
+  createRevision: number;
+  modRevision: number;
+  version: number;
+  /**
+   * A lease of this or an earlier batch.
+   */
+  lease?: number;
+  flags?: number;
+  lockIndex?: number;
+}
+/**
+ * A lease of etcd.
+ */
+export interface KvImportedLease {
+  id: number;
+  ttlMs: number;
+}
+/**
+ * The result of one batch.
+ */
+export interface KvImport {
+  revision: number;
+  imported: number;
+  /**
+   * Keys that were skipped because their lease does not exist.
+   */
+  expired: number;
 }
 /**
  * One step of a scan.

@@ -1,0 +1,67 @@
+import { useState } from "preact/hooks";
+import { type KvStore, kvApi } from "../api/kv";
+import type { KvKey } from "../api/schema";
+import { Dialog } from "../dialog";
+import { bytes } from "../format";
+import { Field, editedTextOf, textOf } from "../forms";
+import { link } from "../hash-router";
+import { t } from "../i18n";
+import { useLive } from "../live";
+import { Facts, ResourceHeading } from "../page-parts";
+import { PayloadViewer } from "../payload-viewer";
+import { usePolled } from "../polling";
+
+const POLL_INTERVAL_MS = 2_000;
+const EDITOR_ROWS = 14;
+
+export function leaseTitle(store: KvStore): string {
+  return store === "etcd" ? t("Lease") : t("Session");
+}
+
+/** Shows one key. An edit fails if the key has changed since its dialog opened. */
+export function KeyPage({ store, name }: { store: KvStore; name: string }) {
+  const { canWrite } = useLive();
+  const [epoch, setEpoch] = useState(0);
+  const [edited, setEdited] = useState<KvKey | null>(null);
+  const { value: entry, notFound, problem } = usePolled(name, () => kvApi.key(store, name), epoch, POLL_INTERVAL_MS);
+  const save = async (old: KvKey, fields: FormData) => {
+    await kvApi.update(store, old, editedTextOf(fields, "value", old.value));
+    setEpoch((n) => n + 1);
+  };
+  return (
+    <>
+      <ResourceHeading name={name} up={link(store)} upLabel={t("Keys")}>
+        {canWrite && !notFound && entry?.encoding === "utf8" && <button type="button" onClick={() => setEdited(entry)}>{t("Edit…")}</button>}
+      </ResourceHeading>
+      {edited !== null && (
+        <Dialog title={t("Edit value")} action={t("Save")} wide ignoresEscape close={() => setEdited(null)} run={(fields) => save(edited, fields)}>
+          <Field label={t("Value")} name="value" value={edited.value} rows={EDITOR_ROWS} />
+        </Dialog>
+      )}
+      {notFound || problem !== "" ? (
+        <p class="panel notice">{notFound ? t("This key does not exist.") : problem}</p>
+      ) : (
+        entry !== null && (
+          <section>
+            <Facts values={{ [t("Size")]: bytes(entry.bytes), [t("Revision")]: entry.modRevision, [t("Version")]: entry.version, [leaseTitle(store)]: entry.lease ?? "–" }} />
+            <PayloadViewer title={t("Value")} value={entry.value} encoding={entry.encoding} />
+          </section>
+        )
+      )}
+    </>
+  );
+}
+
+export function NewKey({ store, close }: { store: KvStore; close: () => void }) {
+  const create = async (fields: FormData) => {
+    const key = textOf(fields, "key");
+    await kvApi.create(store, key, editedTextOf(fields, "value", ""));
+    location.hash = link(store, "keys", key);
+  };
+  return (
+    <Dialog title={t("New key")} action={t("Create")} wide ignoresEscape close={close} run={create}>
+      <Field label={t("Key")} name="key" required />
+      <Field label={t("Value")} name="value" rows={EDITOR_ROWS} />
+    </Dialog>
+  );
+}
