@@ -26,6 +26,8 @@ public final class StoredSettings {
                             "(nacos|eureka|spring-config|redis|amqp|rabbitmq|kafka)\\.(port|enabled)",
                             "(rocketmq|rocketmq-broker|zookeeper|openwire|seata)\\.(port|enabled)",
                             "documents\\.git\\.(uri|username|password|default-label|labels|search-paths)",
+                            "(consul|etcd)\\.(port|enabled)",
+                            "consul\\.datacenter",
                             "redis\\.max-connections",
                             "amqp\\.(message-max-bytes|channel-max|consumer-timeout-ms)",
                             "rocketmq\\.(create-topics|delay-levels|max-pull-messages)",

@@ -93,7 +93,23 @@ public final class PlanApplier {
                             : Effect.UNCHANGED,
                     "Redis notify-keyspace-events " + plan.redisEvents());
         }
+        plan.consulKeys().forEach((key, value) -> putConsulKey(key, value, overwrite));
         plan.routes().forEach(this::importRoutes);
+    }
+
+    private void putConsulKey(String key, String value, boolean overwrite) {
+        String path = "/kv/keys/" + encodeSegment(key) + "?store=consul&namespace=default";
+        ApplyOutcome outcome =
+                ApplyOutcome.create(client, path, Map.of("value", value), "Consul key " + key);
+        if (outcome.effect() == Effect.CREATED
+                || value.equals(CliJson.member(client.get(path), "value"))) {
+            outcomes.accept(outcome);
+        } else if (overwrite) {
+            client.put(path, Map.of("value", value));
+            report(Effect.UPDATED, outcome.item());
+        } else {
+            report(Effect.DIFFERS, outcome.item() + ": 'migrate --apply --overwrite' replaces it");
+        }
     }
 
     private void createNamespace(PlannedNamespace namespace) {

@@ -29,6 +29,7 @@ public record MigrationPlan(
         String redisEviction,
         String redisEvents,
         List<PlannedDocument> documents,
+        SortedMap<String, String> consulKeys,
         List<PlannedRoutes> routes) {
     public static final int VERSION = 1;
 

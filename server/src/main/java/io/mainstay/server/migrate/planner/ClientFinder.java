@@ -35,6 +35,8 @@ final class ClientFinder {
         finder.findNacos("discovery");
         finder.findNacos("config");
         finder.findRegistries();
+        finder.findConsul();
+        finder.findEtcd();
         finder.findConfigServer();
         finder.findRedis();
         finder.findQueueBrokers();
@@ -88,6 +90,45 @@ final class ClientFinder {
                     value.apply("username"),
                     value.apply("password"),
                     NacosReferences.namespace(value.apply("namespace")));
+        }
+    }
+
+    private void findConsul() {
+        if (!ConsulPlanner.isClient(application)) {
+            return;
+        }
+        String prefix = "spring.cloud.consul";
+        List<String> imported = ConsulPlanner.importedAddresses(application);
+        imported.forEach(address -> add(Middleware.CONSUL, address, "", ""));
+        if (imported.isEmpty() || application.has(prefix + ".host")) {
+            add(Middleware.CONSUL, hostAndPort(prefix, Middleware.CONSUL), "", "");
+        }
+        checkTls(Middleware.CONSUL, application.value(prefix + ".scheme"));
+        if (!application
+                .value(
+                        prefix + ".discovery.acl-token",
+                        prefix + ".config.acl-token",
+                        prefix + ".token",
+                        "consul.token")
+                .isEmpty()) {
+            draft.logins.requireLogin(Middleware.CONSUL);
+            manual("Replace Consul's ACL token with one from 'mainstay user token create' in");
+        }
+    }
+
+    /// Spring has no etcd client, so these are the prefixes that the starters for jetcd use.
+    private void findEtcd() {
+        for (String prefix : List.of("etcd", "jetcd", "spring.etcd", "spring.cloud.etcd")) {
+            String endpoints = application.value(prefix + ".endpoints", prefix + ".uris");
+            if (isUsed(prefix) && !endpoints.isEmpty()) {
+                add(
+                        Middleware.ETCD,
+                        endpoints,
+                        application.value(prefix + ".user", prefix + ".username"),
+                        application.value(prefix + ".password"));
+            } else if (isUsed(prefix)) {
+                manual("Check the address and login of etcd below '" + prefix + "' in");
+            }
         }
     }
 
@@ -240,8 +281,6 @@ final class ClientFinder {
 
     private void reportOthers() {
         Map.of(
-                        "spring.cloud.consul",
-                        "Consul",
                         "spring.cloud.vault",
                         "Vault",
                         "xxl.job",

@@ -33,7 +33,7 @@ public final class ComposeOverride {
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<String, String> environment = new TreeMap<>();
 
-    /// @param applications the services that are modules of the project
+    /// @param applications the services that wait for the node even without a declared dependency
     ComposeOverride(
             PlanDraft draft,
             ComposeProject compose,

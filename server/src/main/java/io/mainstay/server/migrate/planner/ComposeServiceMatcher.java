@@ -50,6 +50,16 @@ final class ComposeServiceMatcher {
                         .map(file -> files.root().resolve(file).normalize())
                         .toList();
         List<Path> candidates = files.named("(.*docker-)?compose([._-].*)?\\.ya?ml");
+        if (candidates.isEmpty()) {
+            // JHipster's file with the application and its servers.
+            candidates =
+                    files.named("app\\.yml").stream()
+                            .filter(
+                                    file ->
+                                            ProjectFiles.directoryOf(file)
+                                                    .endsWith("src/main/docker"))
+                            .toList();
+        }
         if (chosen.isEmpty()) {
             chosen = choose(candidates, options.variables());
         }
@@ -135,7 +145,7 @@ final class ComposeServiceMatcher {
                         .anyMatch(
                                 word ->
                                         word.matches(
-                                                ".*(redis-cli|kafka-topics|kafka-configs|mqadmin|rabbitmqadmin|connect-distributed)(\\.sh)?"))
+                                                ".*(redis-cli|etcdctl|kafka-topics|kafka-configs|mqadmin|rabbitmqadmin|connect-distributed)(\\.sh)?"))
                 && service.publishedPorts().isEmpty()) {
             return List.of();
         }
@@ -152,13 +162,28 @@ final class ComposeServiceMatcher {
                 }
             }
         }
-        return Middleware.ofImage(image);
+        List<Middleware> servers = Middleware.ofImage(image);
+        boolean isConsulTool =
+                servers.contains(Middleware.CONSUL)
+                        && !service.command().contains("agent")
+                        && service.command().stream()
+                                .anyMatch(
+                                        word -> word.matches("kv|lock|watch|services|connect|acl"));
+        return isConsulTool ? List.of() : servers;
     }
 
     /// Returns the module that a service builds, or whose name it or its image has.
     @Nullable Path module(ComposeService service) {
         if (service.buildContext() instanceof Path context && modules.contains(context)) {
             return context;
+        }
+        if (service.name().equals("app")) {
+            // JHipster names the image after the application, not after its directory.
+            for (Path module : modules) {
+                if (service.directory().equals(module.resolve("src/main/docker"))) {
+                    return module;
+                }
+            }
         }
         List<Path> named =
                 modules.stream().filter(module -> isNamedAfter(service, module)).toList();

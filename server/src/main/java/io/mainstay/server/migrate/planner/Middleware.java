@@ -25,6 +25,8 @@ enum Middleware {
             "broker.*\\.conf|plain_acl\\.yml"),
     KAFKA("Kafka", "kafka", 9092, "(cp-)?kafka(-native)?", "", ""),
     ZOOKEEPER("ZooKeeper", "zookeeper", 2181, "(cp-)?zookeeper", "", "zoo\\.cfg"),
+    CONSUL("Consul", "consul", 8500, "consul", "", "consul.*\\.hcl"),
+    ETCD("etcd", "etcd", 2379, "etcd", "", "etcd\\.conf(\\.ya?ml)?"),
     ACTIVEMQ("ActiveMQ", "openwire", 61616, "activemq(-classic)?", "", "activemq\\.xml"),
     SEATA("Seata", "seata", 8091, "seata-server", "", "");
 

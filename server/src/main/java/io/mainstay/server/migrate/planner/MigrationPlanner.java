@@ -105,6 +105,7 @@ public final class MigrationPlanner {
         NacosDumpPlanner.plan(draft);
         documentFiles.discover();
         documentFiles.loadIntoApplications();
+        ConsulPlanner.plan(draft, compose, applications);
         // A Eureka server may get its port and its login from Config Server.
         serverModules.sort(Comparator.comparing(ConfigServerPlanner::isClient));
         for (SpringApplication server : serverModules) {
@@ -181,7 +182,11 @@ public final class MigrationPlanner {
                         draft,
                         compose,
                         replaced,
-                        Set.copyOf(services(service -> matcher.module(service) != null)));
+                        Set.copyOf(
+                                services(
+                                        service ->
+                                                matcher.module(service) != null
+                                                        || ConsulPlanner.isLoader(service))));
     }
 
     private void reportUnreadVariables(ComposeService service) {

@@ -44,6 +44,7 @@ final class PlanDraft {
     final SortedMap<String, String> settings = new TreeMap<>();
     final SortedMap<String, PlannedNamespace> namespaces = new TreeMap<>();
     final SortedMap<DocumentKey, PlannedDocument> documents = new TreeMap<>();
+    final SortedMap<String, String> consulKeys = new TreeMap<>();
     final List<String> definitions = new ArrayList<>();
     final List<PlannedRoutes> routes = new ArrayList<>();
 
@@ -205,6 +206,7 @@ final class PlanDraft {
                 redisEviction,
                 redisEvents,
                 List.copyOf(documents.values()),
+                consulKeys,
                 routes);
     }
 }

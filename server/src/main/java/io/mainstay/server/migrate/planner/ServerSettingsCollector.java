@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /// order of precedence from low to high.
 final class ServerSettingsCollector {
     private static final String CONFIG_FILE =
-            ".*\\.(conf|config|cfg|properties|json|ya?ml|xml|acl)|enabled_plugins";
+            ".*\\.(conf|config|cfg|properties|json|ya?ml|xml|acl|hcl)|enabled_plugins";
 
     /// @param name as written
     record ServerSetting(String source, String name, String value) {
@@ -184,6 +184,10 @@ final class ServerSettingsCollector {
                                 put(source, name, value);
                             }
                         });
+        if (server == Middleware.CONSUL || server == Middleware.ETCD) {
+            // Go's flags may have one dash.
+            words.replaceAll(word -> word.replaceFirst("^-(?=[a-z])", "--"));
+        }
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.matches("(--|-D)?[\\w.-]+=.*")) {
@@ -202,7 +206,8 @@ final class ServerSettingsCollector {
         String key =
                 name.toLowerCase(Locale.ROOT)
                         .replaceFirst(
-                                "^(kafka_cfg|kafka|rabbitmq|redis|valkey|zookeeper|zoo|seata)_", "")
+                                "^(kafka_cfg|kafka|rabbitmq|redis|valkey|zookeeper|zoo|seata|consul|etcd)_",
+                                "")
                         .replaceAll("[^a-z0-9]", "");
         settings.put(key, new ServerSetting(source, name, value));
     }

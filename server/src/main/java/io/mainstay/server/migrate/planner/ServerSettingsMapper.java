@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Moves the settings of one server that have an equivalent, and names all others in the report.
 final class ServerSettingsMapper {
@@ -48,6 +49,8 @@ final class ServerSettingsMapper {
             mapRedis();
         } else if (server == Middleware.RABBITMQ) {
             mapRabbitUser();
+        } else if (server == Middleware.ETCD) {
+            mapEtcd();
         }
         for (String name : List.copyOf(remaining.keySet())) {
             String key = nodeKey(name);
@@ -76,8 +79,11 @@ final class ServerSettingsMapper {
                     "nacos:nacosservermainport",
                     "nacos:nacosapplicationport",
                     "zookeeper:clientport",
+                    "consul:httpport",
+                    "consul:httpportnumber",
                     "seata:port" ->
                     server.portKey();
+            case "consul:datacenter" -> "consul.datacenter";
             case "redis:maxclients" -> "redis.max-connections";
             case "amqp:managementtcpport" -> "rabbitmq.port";
             case "amqp:maxmessagesize" -> "amqp.message-max-bytes";
@@ -108,6 +114,9 @@ final class ServerSettingsMapper {
                             "(requirepass|password|passwordfile|user|aclfile|include|tlscacertfile)=.+";
                     case NACOS -> "nacos(core)?authenabled?=(?!false).+";
                     case ROCKETMQ -> "(aclenable|authenticationenabled)=(?!false).+";
+                    case CONSUL ->
+                            "(?s)\\w*(acl|token)\\w*=.+|(hcl|localconfig)=.*(acl|verify_incoming).*";
+                    case ETCD -> "(rootpassword(file)?|clientcertauth|authtoken)=(?!false).*";
                     case RABBITMQ -> "(authbackends\\w*|defaultpassfile)=.+";
                     default ->
                             "\\w*(sasl|jaas|auth|password)\\w*=(?!false|no$).+|.*=.*(sasl_|jaas).*";
@@ -165,6 +174,30 @@ final class ServerSettingsMapper {
         if (draft.claim("maxmemory", bytes, limit.source())) {
             draft.redisMaxBytes = bytes;
             draft.moved(limit.source(), limit.name());
+        }
+    }
+
+    private void mapEtcd() {
+        if (take("rootpassword") instanceof ServerSetting password && !password.value().isEmpty()) {
+            draft.logins.addUser(server, "root", password.value(), List.of(), password.source());
+            draft.moved(password.source(), password.name());
+        }
+        if (take("listenclienturls") instanceof ServerSetting urls) {
+            List<String> ports =
+                    Stream.of(urls.value().split(","))
+                            .map(url -> url.strip().replaceFirst("^http://.*:", ""))
+                            .distinct()
+                            .toList();
+            if (ports.size() == 1 && ports.getFirst().matches("[1-9]\\d*")) {
+                draft.set(server.portKey(), ports.getFirst(), urls.source(), urls.name());
+            } else {
+                draft.notMoved(urls.source(), urls.name() + " (TLS, or several ports)");
+            }
+        }
+        // etcd stores its users with its keys, so its settings do not show whether it requires a
+        // login.
+        if (!takeValue("", "allownoneauthentication").matches("(?i)yes|true")) {
+            draft.logins.onUnreadSettings(server);
         }
     }
 

@@ -24,6 +24,10 @@ final class StarterClientFinder {
                             "spring-cloud-starter-netflix-eureka-client",
                             "eureka.client"),
                     new Starter(
+                            Middleware.CONSUL,
+                            "spring-cloud-starter-consul.*",
+                            "spring.cloud.consul"),
+                    new Starter(
                             Middleware.REDIS,
                             "spring-boot-starter-data-redis(-reactive)?",
                             "spring.data.redis"),

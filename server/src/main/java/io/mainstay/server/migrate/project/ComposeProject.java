@@ -35,6 +35,8 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
         }
         variables.putAll(overrides);
         Map<String, ComposeService> services = new TreeMap<>();
+        ComposeInheritance inheritance =
+                new ComposeInheritance(project, file -> load(project, file, variables));
         for (Path file : files) {
             Object root = load(project, file, variables);
             if (!services.isEmpty() && MERGE_TAG.matcher(project.text(file)).find()) {
@@ -62,10 +64,16 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
                                                 + name
                                                 + "' must be a mapping with keys in lower case");
                             }
-                            services.computeIfAbsent(
+                            ComposeService merged =
+                                    services.computeIfAbsent(
                                             name.toString(),
-                                            key -> new ComposeService(key, directory))
-                                    .merge(layer);
+                                            key -> new ComposeService(key, directory));
+                            if (!inheritance.merge(merged, file, layer)) {
+                                report.add(
+                                        Section.NOT_MOVED,
+                                        "Settings that Compose services inherit with 'extends' from outside their directory",
+                                        merged.name());
+                            }
                         });
             }
         }
@@ -93,12 +101,7 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
             ComposeService service,
             Map<String, String> variables,
             MigrationReport report) {
-        if (!service.text("extends").isEmpty()) {
-            report.add(
-                    Section.NOT_MOVED,
-                    "Settings that Compose services inherit with 'extends'",
-                    service.name());
-        }
+
         for (String name : service.list("env_file", "path")) {
             Path file = service.resolve(name);
             if (project.contains(file)) {

@@ -42,6 +42,11 @@ public final class ComposeService {
         return name;
     }
 
+    /// Returns the directory of the project's first file.
+    public Path directory() {
+        return directory;
+    }
+
     public Map<String, String> environment() {
         return environment;
     }

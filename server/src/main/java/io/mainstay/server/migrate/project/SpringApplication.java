@@ -107,7 +107,7 @@ public final class SpringApplication {
                             .orElse(null);
             if (file != null) {
                 load.accept(file);
-            } else if (!location.matches("(nacos|configserver):.*")) {
+            } else if (!location.matches("(nacos|configserver|consul):.*")) {
                 addUnreadSource(location.replaceFirst("//[^/]*@", "//"));
             }
         }
