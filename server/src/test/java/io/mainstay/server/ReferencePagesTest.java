@@ -16,8 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import picocli.CommandLine;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -173,7 +175,12 @@ class ReferencePagesTest {
         try (Socket redis =
                 new Socket("127.0.0.1", URI.create(node.addresses().get("redis")).getPort())) {
             redis.getOutputStream().write("SET a b\r\n".getBytes(StandardCharsets.UTF_8));
-            assertThat(redis.getInputStream().read()).isEqualTo('+');
+            assertThat(
+                            new BufferedReader(
+                                            new InputStreamReader(
+                                                    redis.getInputStream(), StandardCharsets.UTF_8))
+                                    .readLine())
+                    .isEqualTo("+OK");
         }
     }
 
