@@ -386,6 +386,39 @@ final class AccessProbes {
                         "change a znode",
                         zooKeeper(client -> client.setData("/open", new byte[1], -1))),
                 new Probe(
+                        "etcd",
+                        "read a key",
+                        http("etcd", "POST", "/v3/kv/range", "{'key':'YQ=='}")),
+                new Probe(
+                        "etcd",
+                        "watch a key",
+                        http(
+                                "etcd",
+                                "POST",
+                                "/v3/watch",
+                                "{'create_request':{'key':'YQ=='}}{'cancel_request':{}}")),
+                new Probe(
+                        "etcd",
+                        "write a key",
+                        http("etcd", "POST", "/v3/kv/put", "{'key':'YQ=='}")),
+                new Probe(
+                        "etcd",
+                        "delete a key in a transaction",
+                        http(
+                                "etcd",
+                                "POST",
+                                "/v3/kv/txn",
+                                "{'success':[{'request_delete_range':{'key':'YQ=='}}]}")),
+                new Probe("etcd", "grant a lease", http("etcd", "POST", "/v3/lease/grant", "{}")),
+                new Probe(
+                        "etcd",
+                        "renew a lease",
+                        http("etcd", "POST", "/v3/lease/keepalive", "{'ID':1}")),
+                new Probe(
+                        "etcd",
+                        "release a lock",
+                        http("etcd", "POST", "/v3/lock/unlock", "{'key':'YQ=='}")),
+                new Probe(
                         "Spring Cloud Config",
                         "read documents in `default`",
                         http("spring-config", "GET", "/ns/default/shop/dev", "")),

@@ -51,6 +51,8 @@ final class SecuredNode implements AutoCloseable {
         all.put("peer.port", "0");
         all.put("spring-config.enabled", "true");
         all.put("apollo.enabled", "true");
+        all.put("etcd.enabled", "true");
+        all.put("etcd.port", "0");
         ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".port", "0"));

@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.it.etcd.EtcdJsonClient;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,10 @@ public enum Stall {
     STOMP_MESSAGES("stomp", 10),
     MQTT_MESSAGES("mqtt", 10),
     ZOOKEEPER_READS("zookeeper", 10),
+    ETCD_BODIES("etcd", 130),
+    ETCD_READS("etcd", 50),
+    ETCD_FRAMES("etcd", 500),
+    ETCD_HELLOS("etcd", 500),
     AMQP_CONSUMERS("amqp", 40),
     AMQP_SHARED_CONSUMERS("amqp", 40),
     AMQP_FAN_OUT("amqp", 1),
@@ -77,7 +83,7 @@ public enum Stall {
             case METRICS_HEADERS, SPRING_CONFIG_HEADERS, APOLLO_HEADERS, GATEWAY_HEADERS ->
                     ascii("GET / HTTP/1.1\r\nHost: localhost\r\n" + "a: b\r\n".repeat(1_000));
             // The preface, empty settings, and most of a HEADERS frame.
-            case GRPC_FRAMES, NACOS_FRAMES, DTM_FRAMES, ROCKETMQ_FRAMES ->
+            case GRPC_FRAMES, ETCD_FRAMES, NACOS_FRAMES, DTM_FRAMES, ROCKETMQ_FRAMES ->
                     ascii(
                             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
                                     + "\0\0\0\4\0\0\0\0\0"
@@ -133,6 +139,10 @@ public enum Stall {
                             "\20\14\0\4MQTT\4\2\0\0\0\0"
                                     + "\60\200\200\300\7\0\1t"
                                     + mebibyte.repeat(14));
+            case ETCD_BODIES -> incompleteBody("POST /v3/kv/put");
+            case ETCD_READS -> etcdRead();
+            // Most of a TLS record.
+            case ETCD_HELLOS -> ascii("\26\3\1\100\0" + "x".repeat(16_000));
             case ZOOKEEPER_READS -> zooKeeperReads();
         };
     }
@@ -146,6 +156,15 @@ public enum Stall {
                 request
                         + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n"
                         + "x".repeat(MIB - 1));
+    }
+
+    private static byte[] etcdRead() {
+        String body = EtcdJsonClient.json("{'key':<large->,'range_end':<large.>,'limit':200}");
+        return ascii(
+                "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                        + body.length()
+                        + "\r\n\r\n"
+                        + body);
     }
 
     private static byte[] get(String path, int times) {

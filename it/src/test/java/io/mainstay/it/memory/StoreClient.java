@@ -3,6 +3,7 @@ package io.mainstay.it.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.it.etcd.EtcdJsonClient;
 import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -54,8 +55,8 @@ interface StoreClient extends AutoCloseable {
                                     "tcp://" + node.address() + ":" + node.port("mqtt"),
                                     MqttClient.generateClientId(),
                                     new MemoryPersistence()));
+            case KV -> new EtcdKeys(EtcdJsonClient.of(node));
             case DOCUMENT_HISTORY,
-                    KV,
                     KV_HISTORY,
                     LOCKS,
                     QUEUES,
@@ -94,6 +95,28 @@ interface StoreClient extends AutoCloseable {
         @Override
         public void close() {
             client.close();
+        }
+    }
+
+    record EtcdKeys(EtcdJsonClient client) implements StoreClient {
+        @Override
+        public boolean put(String name, String value) throws Exception {
+            String error =
+                    client.call("kv/put", "{'key':<%s>,'value':<%s>}", name, value)
+                            .path("error")
+                            .asString("");
+            assertThat(error).isIn("", "etcdserver: mvcc: database space exceeded");
+            return error.isEmpty();
+        }
+
+        @Override
+        public boolean contains(String name, String value) throws Exception {
+            return EtcdJsonClient.text(client.get(name).path("value")).equals(value);
+        }
+
+        @Override
+        public void delete(String name) throws Exception {
+            client.ok("kv/deleterange", "{'key':<%s>}", name);
         }
     }
 

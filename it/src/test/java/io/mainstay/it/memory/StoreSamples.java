@@ -116,6 +116,7 @@ final class StoreSamples {
                                                 OPEN,
                                                 CreateMode.PERSISTENT)));
 
+        KvSamples.addTo(all);
         all.put("documents, small", () -> documents(10_000, i -> "d" + i, 20));
         all.put("documents, large", () -> documents(FEW, i -> "d" + i, LARGE_BYTES));
         all.put("documents, huge", () -> documents(20, i -> "d" + i, HUGE_BYTES));

@@ -27,6 +27,7 @@ enum OverloadRow {
     ROCKETMQ("rocketmq", null, "ROCKETMQ_[45].*"),
     ROCKETMQ_GRPC("rocketmq-grpc", null, "ROCKETMQ_GRPC.*"),
     ZOOKEEPER("zookeeper", StoreKind.ZNODES, "ZOOKEEPER.*"),
+    ETCD("etcd", StoreKind.KV, "(ETCD|CONSUL).*"),
     REDIS("redis", StoreKind.KEYS, "REDIS.*"),
     DTM("dtm", null, "DTM.*"),
     DTM_GRPC("dtm-grpc", null, ""),

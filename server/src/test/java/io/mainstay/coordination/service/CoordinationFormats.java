@@ -13,6 +13,10 @@ public final class CoordinationFormats {
     public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS =
             SessionHeartbeatResponse.rpcType(RpcMethod.Numbers.COORDINATION_HEARTBEATS);
 
+    /// The key-value store forwards its keep-alives in the same format.
+    public static final RpcMethod<List<Long>, SessionHeartbeatResponse> KV_KEEP_ALIVES =
+            SessionHeartbeatResponse.rpcType(RpcMethod.Numbers.KV_KEEP_ALIVES);
+
     public static final List<GoldenFormat<?>> ALL =
             List.of(
                     GoldenFormat.of(

@@ -40,6 +40,8 @@ import io.mainstay.keyspace.command.PlacementUpdate;
 import io.mainstay.keyspace.service.KeyspaceInternals;
 import io.mainstay.keyspace.state.KeyDirectoryMachine;
 import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.kv.command.KvCommand;
+import io.mainstay.kv.state.KvMachine;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -172,6 +174,7 @@ final class MachineCatalog {
                     GoldenMachine.of(GatewayMachine::new, GatewayCommand.class),
                     GoldenMachine.of(DocumentMachine::new, DocumentCommand.class)
                             .withExamples(DocumentExamples.ALL),
+                    GoldenMachine.of(KvMachine::new, KvCommand.class).withExamples(KvExamples.ALL),
                     GoldenMachine.of(
                                     () ->
                                             new TransactionMachine(

@@ -24,13 +24,15 @@ public final class KvOperationRunner {
 
     private final KvEditor editor;
     private final KvView before;
+    private final boolean isTransaction;
     private long comparedKeys;
 
     // The first failure of each kind. That of a put has precedence.
     private @Nullable Result<KvOutcome> putFailure;
     private @Nullable Result<KvOutcome> readFailure;
 
-    private KvOperationRunner(KvEditor editor) {
+    private KvOperationRunner(KvEditor editor, boolean isTransaction) {
+        this.isTransaction = isTransaction;
         this.editor = editor;
         this.before = editor.before();
     }
@@ -41,7 +43,8 @@ public final class KvOperationRunner {
     }
 
     static Result<KvOutcome> run(KvEditor editor, KvOperation operation) {
-        KvOperationRunner runner = new KvOperationRunner(editor);
+        KvOperationRunner runner =
+                new KvOperationRunner(editor, operation instanceof KvOperation.Txn);
         KvOutcome outcome = runner.apply(operation);
         if (runner.putFailure != null) {
             return runner.putFailure;
@@ -92,9 +95,12 @@ public final class KvOperationRunner {
             return List.of();
         }
         KvEntry old = editor.view().get(put.key());
-        if (old == null && (put.keepsValue() || put.keepsLease())) {
+        boolean lacksKey = old == null && (put.keepsValue() || put.keepsLease());
+        boolean lacksLease = put.lease() != 0 && before.lease(put.lease()) == null;
+        // If both are missing, etcd reports the key in a transaction, and otherwise the lease.
+        if (lacksKey && (isTransaction || !lacksLease)) {
             putFailure = new Result.Rejected<>(KvError.KEY_NOT_FOUND, "The key does not exist");
-        } else if (put.lease() != 0 && before.lease(put.lease()) == null) {
+        } else if (lacksLease) {
             putFailure = KvError.leaseNotFound(put.lease());
         } else if (old == null) {
             editor.put(put.key(), put.value(), put.lease(), 0, 0);

@@ -1,5 +1,6 @@
 package io.mainstay.it.system.load;
 
+import io.mainstay.it.etcd.EtcdJsonClient;
 import io.mainstay.it.rocketmq.GrpcClients;
 import io.mainstay.testkit.ReservedPorts;
 
@@ -33,6 +34,7 @@ public record ExtraPorts(int springConfig, int apollo, int gateway) {
                                 .collect(Collectors.joining(",")),
                 "gateway.port=" + gateway,
                 GrpcClients.ENABLED,
+                EtcdJsonClient.ENABLED,
                 "rocketmq.transaction-timeout-ms=2000",
                 "rocketmq.transaction-check-interval-ms=2000",
                 // Nothing listens at the addresses of the registered instances.

@@ -31,6 +31,7 @@ public enum LoadCatalog {
     ROCKETMQ_GRPC(700, RocketMqGrpcLoad::new),
     ZOOKEEPER_REGISTER(400, ZnodeRegisterLoad::new),
     ZOOKEEPER_MULTI(500, ZnodeMultiLoad::new),
+    ETCD(800, EtcdLoad::new),
     REDIS(400, context -> new RedisWorkload(context.nodes(), 2)),
     REDIS_JOBS(500, RedisJobLoad::new),
     DTM(1_000, context -> new SagaWorkload(context.nodes())),

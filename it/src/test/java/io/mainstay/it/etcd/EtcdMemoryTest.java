@@ -1,0 +1,170 @@
+package io.mainstay.it.etcd;
+
+import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.it.memory.FullStores;
+import io.mainstay.it.memory.Stall;
+import io.mainstay.it.memory.StalledClients;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// A full store and clients that do not read, on a heap of 256 MiB.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class EtcdMemoryTest {
+
+    private static final ByteString HOT = ByteString.copyFromUtf8("hot");
+    private static final String VALUE = "x".repeat(500_000);
+    private static final WatchRequest WATCH =
+            WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(HOT).setPrevKv(true))
+                    .build();
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private NodeProcess node;
+    private EtcdJsonClient client;
+
+    @BeforeEach
+    void start(@TempDir Path home) {
+        node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(),
+                        FullStores.jvmFlags(256, "G1"),
+                        home,
+                        EtcdJsonClient.ENABLED);
+        client = EtcdJsonClient.of(node);
+    }
+
+    @AfterEach
+    void stop() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        try (var _ = node) {
+            assertThat(node.process().log().lines())
+                    .noneMatch(line -> line.matches(".*(OutOf\\w*Memory|ERROR).*"));
+            Conditions.await(
+                    "no watches",
+                    TIMEOUT,
+                    () ->
+                            TestHttp.get(node.httpUrl() + "/metrics")
+                                    .body()
+                                    .lines()
+                                    .anyMatch(
+                                            line ->
+                                                    line.matches(
+                                                            "mainstay_kv_watches\\S* 0(\\.0)?")));
+        }
+    }
+
+    private ManagedChannel connect() {
+        channels.add(
+                NettyChannelBuilder.forAddress(node.address(), node.port("etcd"))
+                        .usePlaintext()
+                        .flowControlWindow(64 << 10)
+                        .build());
+        return channels.getLast();
+    }
+
+    private static <Q, A> void send(
+            ManagedChannel channel,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            int responses,
+            Runnable onResponse) {
+        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A response) {
+                        onResponse.run();
+                    }
+                },
+                new Metadata());
+        if (responses > 0) {
+            call.request(responses);
+        }
+        call.sendMessage(request);
+        call.halfClose();
+    }
+
+    @Test
+    void fullStoreServesOthersBesideStalledClientsAndCanBeEmptied() throws Exception {
+        client.put("hot", VALUE);
+        FullStores stores = new FullStores();
+        stores.fill(StoreKind.KV, node);
+        assertThat(EtcdPrograms.etcdctl(client.url(), "alarm list")).contains("NOSPACE");
+        assertThat(client.call("kv/range", "{'key':<a>,'range_end':<z>}").get("status").asInt())
+                .isEqualTo(429);
+        for (int i = 0; i < 100; i++) {
+            ManagedChannel channel = connect();
+            for (int call = 0; call < 5; call++) {
+                send(channel, WatchGrpc.getWatchMethod(), WATCH, 0, () -> {});
+                send(
+                        channel,
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(HOT).build(),
+                        0,
+                        () -> {});
+            }
+        }
+        try (var _ =
+                new StalledClients(
+                        node,
+                        NodeProcess::port,
+                        List.of(Stall.ETCD_READS, Stall.ETCD_FRAMES, Stall.ETCD_HELLOS),
+                        500)) {
+            for (int i = 0; i < 400; i++) {
+                client.put("hot", VALUE);
+            }
+            stores.assertOthersWork(node);
+        }
+        node.kill();
+        node.restart();
+        stores.assertReadable(node);
+        client.ok("kv/deleterange", "{'key':<a>,'range_end':<z>}");
+        client.put("again", VALUE);
+        assertThat(EtcdPrograms.etcdctl(client.url(), "alarm list")).isEmpty();
+    }
+
+    @Test
+    void fanOutLargerThanTheHeapReachesAllWatchers() throws Exception {
+        AtomicInteger responses = new AtomicInteger();
+        for (int i = 0; i < 200; i++) {
+            ManagedChannel channel = connect();
+            for (int call = 0; call < 2; call++) {
+                send(channel, WatchGrpc.getWatchMethod(), WATCH, 3, responses::incrementAndGet);
+            }
+        }
+        Conditions.await("the watches", TIMEOUT, () -> responses.get() == 400);
+        client.put("hot", VALUE);
+        client.put("hot", VALUE);
+        Conditions.await("the events", TIMEOUT, () -> responses.get() == 1_200);
+    }
+}
