@@ -46,7 +46,7 @@ final class EtcdScriptGenerator {
     }
 
     private long recent() {
-        return revision + 1 - random.nextInt(12);
+        return Math.max(0, revision + 1 - random.nextInt(12));
     }
 
     private String lease() {

@@ -1,9 +1,14 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,11 +26,13 @@ import java.util.stream.Stream;
 ///
 /// A confirmed [#heartbeat] guarantees that the session lives for its full timeout counted from the
 /// call, across leader changes. A client that counts from the same moment therefore knows that its
-/// session may have expired no later than any other client does. Two rules give this guarantee:
+/// session may have expired no later than any other client does. Three rules give this guarantee:
 /// - The leader records the heartbeat first and then confirms its leadership with a majority. Any
 ///   later leader restarts the full timeout of every session.
 /// - An expiry check either sees the heartbeat, or marks the session as expiring before the
 ///   heartbeat's liveness check.
+/// - An expiry is appended only in the term that decided it. Another leader may have confirmed a
+///   heartbeat before this node leads again.
 public final class SessionTracker {
 
     /// A heartbeat that is unconfirmed after this time fails, so that its client tries another
@@ -37,6 +44,8 @@ public final class SessionTracker {
     private static final int SESSIONS_PER_TICK = 10_000;
 
     private static final int MAX_TICKS_BETWEEN_CHECKS = 5;
+
+    private static final int EXPIRIES_PER_ENTRY = 1_000;
 
     private final Clock time;
     private final Sessions table;
@@ -80,8 +89,10 @@ public final class SessionTracker {
 
         Stream<TrackedSession> stream();
 
-        /// Proposes, as the leader, the command that ends a session. Runs `done` after any result.
-        void expire(TrackedSession session, Runnable done);
+        MachineId machine();
+
+        /// Returns the command that ends an expired session, or null if it is gone.
+        @Nullable EncodedCommand expire(TrackedSession session);
     }
 
     /// @param rpcNumber the number of the call that forwards heartbeats
@@ -174,8 +185,27 @@ public final class SessionTracker {
         if (++ticks % Math.min(ticksPerCheck, MAX_TICKS_BETWEEN_CHECKS) != 0) {
             return;
         }
-        for (TrackedSession session : markExpired(now)) {
-            table.expire(session, () -> expiring.remove(session.id()));
+        List<TrackedSession> expired = markExpired(now);
+        for (int from = 0; from < expired.size(); from += EXPIRIES_PER_ENTRY) {
+            proposeExpiry(
+                    expired.subList(from, Math.min(expired.size(), from + EXPIRIES_PER_ENTRY)),
+                    term);
+        }
+    }
+
+    private void proposeExpiry(List<TrackedSession> sessions, int term) {
+        Runnable unmark = () -> sessions.forEach(session -> expiring.remove(session.id()));
+        Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, _ -> unmark.run());
+        proposal.onlyInTerm(term);
+        for (TrackedSession session : sessions) {
+            if (table.expire(session) instanceof EncodedCommand command) {
+                proposal.add(table.machine(), command.level(), command.bytes());
+            }
+        }
+        if (proposal.count() == 0) {
+            unmark.run();
+        } else {
+            group.proposeFreeing(proposal);
         }
     }
 

@@ -154,7 +154,7 @@ public final class CoordinationService implements Coordination {
         this.sessionTracker =
                 new SessionTracker(
                         platform.clock(),
-                        new TreeSessions(machine, this::proposeAsLeader),
+                        new TreeSessions(machine),
                         group,
                         rpc,
                         RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1);

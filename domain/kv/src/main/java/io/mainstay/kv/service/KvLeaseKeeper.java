@@ -2,20 +2,27 @@ package io.mainstay.kv.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.runtime.SessionTracker;
 import io.mainstay.kernel.runtime.TrackedSession;
 import io.mainstay.kv.api.KvError;
+import io.mainstay.kv.command.KvChange;
+import io.mainstay.kv.command.KvCommand;
+import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
 import io.mainstay.kv.view.KvLease;
 import io.mainstay.platform.Clock;
 
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Renews and expires leases, as sessions of a [SessionTracker] whose ids are the leases' serials.
@@ -29,21 +36,20 @@ final class KvLeaseKeeper implements SessionTracker.Sessions {
     private final KvMachine machine;
     private final int group;
     private final LeaderCalls leader;
-    private final BiConsumer<KvLease, Runnable> revoker;
+    private final Supplier<KvLimits> limits;
     private final SessionTracker tracker;
 
-    /// @param revoker revokes a lease as the leader, and then runs the callback
     KvLeaseKeeper(
             KvMachine machine,
             RaftGroup group,
             Clock clock,
             PeerRpc rpc,
             ServiceRuntime runtime,
-            BiConsumer<KvLease, Runnable> revoker) {
+            Supplier<KvLimits> limits) {
         this.machine = machine;
         this.group = group.id();
         this.leader = runtime.leaderCalls();
-        this.revoker = revoker;
+        this.limits = limits;
         tracker = new SessionTracker(clock, this, group, rpc, RpcMethod.Numbers.KV_KEEP_ALIVES);
         leader.serve(
                 IDLE_TIME,
@@ -102,12 +108,18 @@ final class KvLeaseKeeper implements SessionTracker.Sessions {
     }
 
     @Override
-    public void expire(TrackedSession session, Runnable done) {
+    public MachineId machine() {
+        return MachineId.KV;
+    }
+
+    @Override
+    public @Nullable EncodedCommand expire(TrackedSession session) {
         KvLease lease = machine.state().expiringLease(session.id());
         if (lease == null) {
-            done.run();
-        } else {
-            revoker.accept(lease, done);
+            return null;
         }
+        var revoke = new KvChange.Revoke(lease.id(), lease.serial());
+        return EncodedCommand.of(
+                KvCommand.CODEC, new KvCommand.Write(lease.store(), limits.get(), revoke), true);
     }
 }

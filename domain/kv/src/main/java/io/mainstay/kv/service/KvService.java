@@ -17,7 +17,6 @@ import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
-import io.mainstay.kv.view.KvLease;
 import io.mainstay.kv.view.KvState;
 import io.mainstay.kv.view.KvStoreId;
 import io.mainstay.kv.view.KvView;
@@ -40,6 +39,10 @@ public final class KvService implements KvStores {
     private final Platform platform;
     private final Supplier<KvLimits> limits;
     private final CommandWriter<Result<?>> writer;
+
+    /// A proposal holds only one kind of command, so mixed puts and deletes would not be batched.
+    private final CommandWriter<Result<?>> freeingWriter;
+
     private final ReadBarrier barrier;
     private final KvWatchTable watches;
     private final KvLeaseKeeper leases;
@@ -59,11 +62,12 @@ public final class KvService implements KvStores {
         this.platform = platform;
         this.limits = limits;
         writer = new CommandWriter<>(group, MachineId.KV, MAX_PENDING_BYTES);
+        freeingWriter = new CommandWriter<>(group, MachineId.KV, MAX_PENDING_BYTES);
         barrier = runtime.readBarrier(ReadBarrier.WithoutQuorum.RETRY, group);
         watches = new KvWatchTable(machine::state, platform.memory().pool(PoolKind.KV_WATCHES));
         machine.observe(watches::onPublished);
         watches.onPublished();
-        leases = new KvLeaseKeeper(machine, group, platform.clock(), rpc, runtime, this::expire);
+        leases = new KvLeaseKeeper(machine, group, platform.clock(), rpc, runtime, limits);
         runtime.every(TRIM_PERIOD, this::trim);
     }
 
@@ -181,17 +185,9 @@ public final class KvService implements KvStores {
                                             encoded.bytes().remaining(),
                                             writer.maxCommandBytes())));
         } else {
-            writer.write(encoded, result -> done.accept(result.orElse(result)));
+            (freesSpace ? freeingWriter : writer)
+                    .write(encoded, result -> done.accept(result.orElse(result)));
         }
-    }
-
-    private void expire(KvLease lease, Runnable done) {
-        writeAsLeader(
-                new KvCommand.Write(
-                        lease.store(),
-                        limits.get(),
-                        new KvChange.Revoke(lease.id(), lease.serial())),
-                done);
     }
 
     /// Frees the memory that no further write may come to free.
@@ -206,11 +202,8 @@ public final class KvService implements KvStores {
                 || state.stores().values().stream()
                         .flatMap(view -> view.lockDelays().asList().stream())
                         .anyMatch(delay -> delay.untilMs() <= nowMs)) {
-            writeAsLeader(new KvCommand.Trim(current), () -> {});
+            freeingWriter.writeAsLeader(
+                    EncodedCommand.of(KvCommand.CODEC, new KvCommand.Trim(current), true), _ -> {});
         }
-    }
-
-    private void writeAsLeader(KvCommand command, Runnable done) {
-        writer.writeAsLeader(EncodedCommand.of(KvCommand.CODEC, command, true), _ -> done.run());
     }
 }
