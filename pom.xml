@@ -573,6 +573,7 @@
         <module>it/fixtures/activemq-spring</module>
         <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
+        <module>it/fixtures/spring-consul</module>
         <module>it/fixtures/nacos-frameworks</module>
         <module>it/fixtures/jms-suites</module>
       </modules>

@@ -125,6 +125,11 @@ public final class ExamplePaths {
         return target("it/fixtures/config-peer");
     }
 
+    /// An application on Spring Cloud Consul; built for long tests only.
+    public static Path springConsul() {
+        return target("it/fixtures/spring-consul");
+    }
+
     /// Dubbo, Sentinel and Seata on a Nacos client; built for long tests only.
     public static Path nacosFrameworks() {
         return target("it/fixtures/nacos-frameworks");
