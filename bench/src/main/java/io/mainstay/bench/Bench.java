@@ -6,6 +6,7 @@ import io.mainstay.bench.coordination.CoordinationBench;
 import io.mainstay.bench.everyday.EverydayBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
+import io.mainstay.bench.kv.ConsulBench;
 import io.mainstay.bench.kv.EtcdBench;
 import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.log.StorageBench;
@@ -47,6 +48,7 @@ import java.util.Optional;
             NacosBench.class,
             RedisBench.class,
             EtcdBench.class,
+            ConsulBench.class,
             MqttBench.class,
             KafkaBench.class,
             RocketMqBench.class,

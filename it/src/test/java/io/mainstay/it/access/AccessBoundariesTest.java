@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import io.mainstay.it.consul.ConsulClient;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.testkit.Conditions;
 
@@ -125,6 +126,22 @@ class AccessBoundariesTest {
             assertThatThrownBy(() -> zooKeeper.exists("/", false))
                     .isInstanceOf(KeeperException.NoAuthException.class);
         }
+    }
+
+    @Test
+    void consulTokenSelectsTheNamespaceAndEndsWithItsUser() throws Exception {
+        node.createTeamUser("consul", "SERVICE", "team-a");
+        String token = node.newToken("consul");
+        ConsulClient anonymous = new ConsulClient(node.port("consul"));
+        ConsulClient team = anonymous.with("X-Consul-Token", token);
+        team.put("kv/secret", "old");
+        for (String query : List.of("", "?token=wrong", "?ns=default&token=" + token)) {
+            assertThat(anonymous.call("GET", "kv/secret" + query, "").status()).isEqualTo(403);
+        }
+        var waiting = team.block("kv/secret", anonymous.get("kv/secret?token=" + token).index());
+        replace("consul");
+        node.asRoot("consul", "PUT", "/v1/kv/secret?ns=team-a", "new");
+        assertThat(waiting.join().status()).isEqualTo(403);
     }
 
     @Test

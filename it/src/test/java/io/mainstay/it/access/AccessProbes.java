@@ -426,6 +426,42 @@ final class AccessProbes {
                         "Apollo",
                         "read a document in `default`",
                         http("apollo", "GET", "/ns/default/configs/shop/default/application", "")),
+                new Probe(
+                        "Consul",
+                        "discover in `default`",
+                        http("consul", "GET", "/v1/health/service/a?ns=default", "")),
+                new Probe(
+                        "Consul",
+                        "register in `default`",
+                        http(
+                                "consul",
+                                "PUT",
+                                "/v1/agent/service/register?ns=default",
+                                "{'Name':'consul-probe'}")),
+                new Probe(
+                        "Consul",
+                        "deregister a node in `default`",
+                        http(
+                                "consul",
+                                "PUT",
+                                "/v1/catalog/deregister?ns=default",
+                                "{'Node':'none'}")),
+                new Probe(
+                        "Consul",
+                        "read keys in `default`",
+                        http("consul", "GET", "/v1/kv/?ns=default&keys", "")),
+                new Probe(
+                        "Consul",
+                        "write a key in `default`",
+                        http("consul", "PUT", "/v1/kv/probe?ns=default", "")),
+                new Probe(
+                        "Consul",
+                        "run a transaction in `default`",
+                        http("consul", "PUT", "/v1/txn?ns=default", "[]")),
+                new Probe(
+                        "Consul",
+                        "create a session in `default`",
+                        http("consul", "PUT", "/v1/session/create?ns=default", "")),
                 new Probe("Document watch", "read a document in `default`", this::watchDocument),
                 new Probe("dtm", "list transactions", http("dtm", "GET", "/api/dtmsvr/all", "")),
                 new Probe(

@@ -49,6 +49,7 @@ final class SecuredNode implements AutoCloseable {
         all.put("data.dir", directory.toString());
         all.put("journal.segment-bytes", "16MiB");
         all.put("peer.port", "0");
+        all.put("consul.enabled", "true");
         all.put("spring-config.enabled", "true");
         all.put("apollo.enabled", "true");
         all.put("etcd.enabled", "true");

@@ -255,7 +255,7 @@ class ConsulApiTest {
             assertThat(
                             TestHttp.call(
                                             "PUT",
-                                            node.httpUrl() + "/api/v1/routes/shop",
+                                            node.httpUrl() + "/api/v1/gateway/routes/shop",
                                             "{\"uri\":\"lb://shop\",\"predicates\":[\"Path=/**\"]}")
                                     .status())
                     .isBetween(200, 201);

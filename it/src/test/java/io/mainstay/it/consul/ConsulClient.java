@@ -54,7 +54,7 @@ public record ConsulClient(int port, HttpClient http, List<String> headers, Dura
                 timeout);
     }
 
-    ConsulClient with(String header, String value) {
+    public ConsulClient with(String header, String value) {
         return new ConsulClient(port, http, List.of(header, value), timeout);
     }
 
@@ -103,7 +103,7 @@ public record ConsulClient(int port, HttpClient http, List<String> headers, Dura
         return reply;
     }
 
-    CompletableFuture<Reply> block(String path, long index) {
+    public CompletableFuture<Reply> block(String path, long index) {
         return send("GET", path + (path.contains("?") ? "&" : "?") + "index=" + index, "");
     }
 

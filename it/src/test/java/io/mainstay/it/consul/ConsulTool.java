@@ -3,6 +3,8 @@ package io.mainstay.it.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mainstay.testkit.ConsulProcess;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A program that `.ci/run` installs. A test that lacks it is skipped, except in CI.
 record ConsulTool(Process process, Path log) implements AutoCloseable {
-    static final String CONSUL = "/opt/mainstay-consul/bin/consul";
+    static final String CONSUL = ConsulProcess.PROGRAM;
     static final String TRAEFIK = "/opt/mainstay-consul/bin/traefik";
 
     static void assumeInstalled(String path) {

@@ -14,6 +14,7 @@ import io.mainstay.kernel.peer.PeerFileFormats;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.keyspace.service.KeyspaceInternals;
+import io.mainstay.kv.api.ConsulSession;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;
@@ -48,6 +49,7 @@ final class PeerCatalog {
         all.addAll(SessionFormats.ALL);
         all.add(MqttExamples.REPLY);
         all.add(RegistryExamples.REPLY);
+        all.add(format("stored/consul-session", ConsulSession.class, ConsulSession.CODEC));
         all.addAll(CoordinationFormats.ALL);
         all.addAll(GatewayFormats.ALL);
         all.addAll(KeyspaceInternals.PEER_FORMATS);

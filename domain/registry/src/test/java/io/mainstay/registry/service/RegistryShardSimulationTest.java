@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static io.mainstay.registry.service.SimulatedRegistryNode.MS;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.group.PlacementGuest;
@@ -40,13 +41,20 @@ class RegistryShardSimulationTest {
         run(30, TestScale.of(1, 1, 5));
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void droppedConsulHeartbeatsAreFound() {
+        assertThatThrownBy(() -> PlacementGuest.run(1, 6, 10_000, new Workload(true)))
+                .hasStackTraceContaining("early expiry");
+    }
+
     private static void run(int nodes, int seeds) {
         long first = Long.getLong("mainstay.seed", 1);
         int count =
                 Integer.getInteger(
                         "mainstay.seeds", Long.getLong("mainstay.seed") == null ? seeds : 1);
         for (long seed = first; seed < first + count; seed++) {
-            Workload workload = new Workload();
+            Workload workload = new Workload(false);
             PlacementGuest.run(seed, nodes, TestScale.of(10_000, 16_000, 40_000), workload);
             System.out.printf(
                     "%d nodes, seed %d: %d slot moves; %d writes%n",
@@ -77,6 +85,20 @@ class RegistryShardSimulationTest {
         private final Map<Integer, SimulatedRegistryNode> nodes = new TreeMap<>();
         private final Map<Integer, Integer> leaders = new HashMap<>();
         private SimHost clock;
+        private final List<SimulatedConsulService> consul;
+
+        Workload(boolean dropsHeartbeats) {
+            consul =
+                    IntStream.range(0, 2)
+                            .mapToObj(
+                                    i ->
+                                            new SimulatedConsulService(
+                                                    "consul-" + i,
+                                                    dropsHeartbeats,
+                                                    this::anyNode,
+                                                    violations::add))
+                            .toList();
+        }
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -113,6 +135,7 @@ class RegistryShardSimulationTest {
             if (!serving().isEmpty()) {
                 boolean isWriting = !isHealed || !isBalanced();
                 services.forEach(service -> service.step(isWriting));
+                consul.forEach(service -> service.step(isWriting));
             }
             clock.scheduleExternal(1_000 * MS, this::step);
         }
@@ -149,6 +172,9 @@ class RegistryShardSimulationTest {
         @Override
         public String pendingWork() {
             isHealed = true;
+            if (!consul.stream().allMatch(SimulatedConsulService::hasConverged)) {
+                return "Consul checks";
+            }
             return !isBalanced()
                     ? "slot move " + moves()
                     : services.stream()

@@ -13,6 +13,7 @@ import io.mainstay.kernel.runtime.LeaderDirectory;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
+import io.mainstay.registry.consul.ConsulCatalog;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.shard.ShardContext;
 
@@ -33,6 +34,8 @@ final class SimulatedRegistryNode {
 
     /// Null until the node serves clients.
     RegistryReadBarrier barrier;
+
+    ConsulCatalog consul;
 
     SimulatedRegistryNode(SimHost host) {
         this.host = host;
@@ -124,6 +127,8 @@ final class SimulatedRegistryNode {
         barrier =
                 new RegistryReadBarrier(
                         host.platform().clock(), groups, registry.shards(), runtime);
+        consul = registry.consulCatalog(barrier, rpc);
+        consul.start(runtime);
     }
 
     boolean isServing() {

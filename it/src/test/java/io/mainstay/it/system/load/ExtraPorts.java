@@ -26,6 +26,7 @@ public record ExtraPorts(int springConfig, int apollo, int gateway) {
         return List.of(
                 "spring-config.enabled=true",
                 "spring-config.port=" + springConfig,
+                "consul.enabled=true",
                 "apollo.enabled=true",
                 "apollo.port=" + apollo,
                 "apollo.advertised-urls="

@@ -174,7 +174,7 @@ public final class BlockingQueries {
                             _ -> call.run(() -> poll(true)));
             resumeIdleTimeout = IdleTimeoutSuspension.begin(request);
             // Runs after any response, and when the client disconnects.
-            request.response().endHandler(_ -> close());
+            request.response().endHandler(_ -> close()).closeHandler(_ -> close());
             poll(false);
         }
 
