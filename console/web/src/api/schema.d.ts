@@ -67,11 +67,13 @@ export type Protocol =
   | "nacos"
   | "redis"
   | "spring-config"
-  | "apollo" | "consul"
+  | "apollo"
+  | "consul"
   | "rocketmq"
   | "openwire"
   | "stomp"
-  | "mqtt";
+  | "mqtt"
+  | "etcd";
 /**
  * An instance, with the fields of its registration that lists and events omit.
  */
