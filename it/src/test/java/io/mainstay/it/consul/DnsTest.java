@@ -1,0 +1,225 @@
+package io.mainstay.it.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.TestScale;
+import io.mainstay.testkit.TestNode;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.DataInputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Hashtable;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+import javax.naming.directory.InitialDirContext;
+
+/// Resolves services with `dig` and the JDK, and compares the responses with Consul's.
+class DnsTest {
+    private static final byte[] QUERY =
+            HexFormat.of().parseHex("00070000000100000000000006636f6e73756c0000060001");
+
+    @TempDir static Path directory;
+    private static TestNode node;
+    private static ConsulClient consul;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node =
+                EmbeddedNode.start(
+                        directory,
+                        ConsulClient.ENABLED,
+                        "dns.enabled=true",
+                        "dns.namespaces=default,shop");
+        consul = new ConsulClient(node);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String dig(int port, String arguments) throws Exception {
+        return ConsulTool.start(
+                        directory,
+                        0,
+                        ("/usr/bin/dig @127.0.0.1 +time=60 -p " + port + " " + arguments)
+                                .split(" "))
+                .awaitSuccess();
+    }
+
+    private static String dig(String arguments) throws Exception {
+        return dig(node.port("dns"), arguments);
+    }
+
+    /// Returns the status and the records, without those that describe the server.
+    private static List<String> outcome(int port, String question) throws Exception {
+        return dig(port, "+tcp +noall +comments +answer +additional " + question)
+                .lines()
+                .map(line -> line.replaceFirst(".*status: (\\w+).*", "$1"))
+                .filter(line -> !line.matches("|;.*|.*\\sTXT\\s.*"))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void seededQueriesMatchConsul() throws Exception {
+        Random random = new Random(1);
+        try (ConsulServer peer = new ConsulServer(directory)) {
+            for (int i = 1; i <= 24; i++) {
+                String address =
+                        i == 1 ? "db.example.test" : pick(random, "10.0.0.", "2001:db8::") + i;
+                String registration =
+                        "{'Node':'n%d','Address':'10.1.0.1','Service':{'ID':'i','Service':'s%d','Address':'%s','Port':%d,'Tags':['%s'],'Weights':{'Passing':%d,'Warning':2}},'Check':{'Name':'c','ServiceID':'i','Status':'%s'}}"
+                                .formatted(
+                                        i,
+                                        i == 1 ? 0 : random.nextInt(1, 5),
+                                        address,
+                                        8_000 + i,
+                                        pick(random, "V1", "a.b"),
+                                        i,
+                                        i == 1
+                                                ? "passing"
+                                                : pick(random, "passing", "warning", "critical"));
+                consul.put("catalog/register", registration);
+                peer.client().put("catalog/register", registration);
+            }
+            for (int i = 0; i < TestScale.of(20, 300, 3_000); i++) {
+                String question =
+                        pick(
+                                                random,
+                                                "s%d.service",
+                                                "S%d.Service",
+                                                "v1.s%d.service",
+                                                "a.b.s%d.service",
+                                                "_s%d._tcp.service",
+                                                "_s%d._v1.service")
+                                        .formatted(random.nextInt(6))
+                                + pick(random, ".consul ", ".dc1.consul ", ".dc2.consul ")
+                                + pick(random, "A", "AAAA", "SRV");
+                assertThat(outcome(node.port("dns"), question))
+                        .as(question)
+                        .isEqualTo(outcome(peer.dnsPort(), question));
+            }
+        }
+    }
+
+    private static String pick(Random random, String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    @Test
+    void instancesOfEurekaAndNacosAreResolved() throws Exception {
+        post(
+                node.eurekaUrl() + "apps/ORDERS",
+                "{'instance':{'instanceId':'o','app':'ORDERS','hostName':'box','ipAddr':'10.2.0.1','status':'UP','port':{'$':81,'@enabled':'true'},'dataCenterInfo':{'name':'MyOwn'}}}");
+        post(
+                "http://"
+                        + node.nacosAddress()
+                        + "/nacos/v1/ns/instance?serviceName=orders&ip=10.2.0.2&port=82&ephemeral=false",
+                "");
+
+        assertThat(dig("+short orders.service.consul").lines())
+                .containsExactlyInAnyOrder("10.2.0.1", "10.2.0.2");
+        assertThat(dig("+short orders.service.consul SRV"))
+                .contains(" 81 0a020001.addr.dc1.consul.", " 82 0a020002.");
+        assertThat(dig("+short 0a020001.addr.dc1.consul")).isEqualTo("10.2.0.1\n");
+    }
+
+    private static void post(String url, String json) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                        .build();
+        assertThat(consul.http().send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                .isBetween(200, 204);
+    }
+
+    @Test
+    void onlyListedNamespacesAreResolvedAndNothingIsRecursed() throws Exception {
+        for (String namespace : List.of("shop", "secret")) {
+            new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()))
+                    .run("namespace", "create", namespace);
+            consul.put(
+                    "agent/service/register?ns=" + namespace,
+                    "{'Name':'cart','Address':'10.3.0.1'}");
+        }
+
+        assertThat(dig("cart.service.shop.ns.dc1.dc.consul")).contains("10.3.0.1");
+        assertThat(dig("cart.service.secret.ns.consul")).contains("NXDOMAIN", "dns.namespaces");
+        assertThat(dig("cart.service.consul")).contains("NXDOMAIN", "SOA");
+        assertThat(dig("example.test")).contains("REFUSED", "flags: qr rd;");
+        assertThat(dig("+edns=1 +noednsneg consul")).contains("BADVERS");
+    }
+
+    @Test
+    void largeResponseIsTruncatedOverUdpAndCompleteOverTcp() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            consul.register("{'Name':'many','ID':'m%d','Address':'10.4.0.%d','Port':80}", i, i);
+        }
+
+        assertThat(dig("+ignore +noedns many.service.consul")).contains(" tc ", "ANSWER: 29,");
+        assertThat(dig("many.service.consul SRV")).contains("ANSWER: 100,", "ADDITIONAL: 101");
+        InitialDirContext resolver =
+                new InitialDirContext(
+                        new Hashtable<>(Map.of("com.sun.jndi.dns.timeout.initial", "60000")));
+        assertThat(
+                        resolver.getAttributes(
+                                        "dns://127.0.0.1:"
+                                                + node.port("dns")
+                                                + "/many.service.consul",
+                                        new String[] {"A"})
+                                .get("A")
+                                .size())
+                .isEqualTo(100);
+        resolver.close();
+    }
+
+    @Test
+    void pipelinedQueriesAreServedUntilOneIsOversized() throws Exception {
+        try (Socket socket = new Socket(node.address(), node.port("dns"))) {
+            socket.setSoTimeout(60_000);
+            ByteBuffer queries = ByteBuffer.allocate(1_000 * (2 + QUERY.length) + 2);
+            while (queries.remaining() > 2) {
+                queries.putChar((char) QUERY.length).put(QUERY);
+            }
+            socket.getOutputStream().write(queries.putChar(Character.MAX_VALUE).array());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(in.readNBytes(in.readChar())).startsWith(0, 7, 0x84, 0);
+            }
+            assertThat(in.read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void malformedDatagramGetsAFormatError() throws Exception {
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            socket.setSoTimeout(60_000);
+            socket.connect(InetAddress.getLoopbackAddress(), node.port("dns"));
+            socket.send(new DatagramPacket(QUERY, 3));
+            socket.send(new DatagramPacket(QUERY, 15));
+            byte[] response = new byte[512];
+            socket.receive(new DatagramPacket(response, response.length));
+            assertThat(response).startsWith(0, 7, 0x80, 1);
+        }
+    }
+}
