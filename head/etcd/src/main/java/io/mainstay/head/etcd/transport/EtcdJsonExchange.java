@@ -13,6 +13,7 @@ import io.mainstay.head.etcd.call.EtcdErrors;
 import io.mainstay.head.etcd.call.EtcdExchange;
 import io.mainstay.head.etcd.call.EtcdMethod;
 import io.mainstay.head.etcd.call.EtcdNode;
+import io.mainstay.head.etcd.wire.WatchResponse;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.IdleTimeoutSuspension;
@@ -25,14 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.OutputStream;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
 /// A call of the JSON gateway. The body has all its requests, and counts against the memory for
 /// bodies until the call ends.
 final class EtcdJsonExchange implements EtcdExchange {
-
-    /// A smaller message is one chunk, which some clients rely on.
-    private static final int MAX_CHUNK_BYTES = 4 << 20;
 
     /// The body, the decoded request and the domain's operation.
     private static final int BODY_COPIES = 3;
@@ -47,7 +47,7 @@ final class EtcdJsonExchange implements EtcdExchange {
     private final MemoryAccount memory;
     private final EtcdCall call;
     private int holds = 1;
-    private Buffer lastChunk = Buffer.buffer(0);
+    private final List<Message> unsent = new ArrayList<>(1);
 
     private EtcdJsonExchange(
             EtcdNode node,
@@ -154,15 +154,27 @@ final class EtcdJsonExchange implements EtcdExchange {
         return !response.writeQueueFull();
     }
 
+    /// Writes a response, or all fragments of one, at once. Vert.x would keep a second write on the
+    /// heap, where the limit on unread output does not count it.
     @Override
     public void send(Message message) {
-        ChunkOutput output = new ChunkOutput();
-        EtcdJsonWriter.write(output, message, method.isStream());
-        if (method.isStream()) {
-            output.sendChunk();
-        } else {
-            lastChunk = output.chunk;
+        unsent.add(message);
+        if (method.isStream() && !(message instanceof WatchResponse watch && watch.getFragment())) {
+            if (!response.headWritten()) {
+                response.setChunked(true);
+            }
+            response.write(takeUnsent());
         }
+    }
+
+    private Buffer takeUnsent() {
+        int binaryBytes = unsent.stream().mapToInt(Message::getSerializedSize).sum();
+        Buffer json = Buffer.buffer(binaryBytes + binaryBytes / 2 + SMALL_BODY_BYTES);
+        unsent.forEach(
+                message ->
+                        EtcdJsonWriter.write(new BufferOutput(json), message, method.isStream()));
+        unsent.clear();
+        return json;
     }
 
     @Override
@@ -172,7 +184,7 @@ final class EtcdJsonExchange implements EtcdExchange {
             return;
         }
         if (status.isOk()) {
-            response.end(lastChunk);
+            response.end(takeUnsent());
         } else {
             reject(request, status, method.isStream());
         }
@@ -183,28 +195,21 @@ final class EtcdJsonExchange implements EtcdExchange {
         return null;
     }
 
-    private final class ChunkOutput extends OutputStream {
-        private Buffer chunk = Buffer.buffer();
+    private static final class BufferOutput extends OutputStream {
+        private final Buffer target;
+
+        BufferOutput(Buffer target) {
+            this.target = target;
+        }
 
         @Override
         public void write(int oneByte) {
-            chunk.appendByte((byte) oneByte);
+            target.appendByte((byte) oneByte);
         }
 
         @Override
         public void write(byte[] bytes, int from, int length) {
-            if (chunk.length() + length > MAX_CHUNK_BYTES) {
-                sendChunk();
-            }
-            chunk.appendBytes(bytes, from, length);
-        }
-
-        void sendChunk() {
-            if (!response.headWritten()) {
-                response.setChunked(true);
-            }
-            response.write(chunk);
-            chunk = Buffer.buffer();
+            target.appendBytes(bytes, from, length);
         }
     }
 }
