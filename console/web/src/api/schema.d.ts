@@ -73,6 +73,7 @@ export type Protocol =
   | "openwire"
   | "stomp"
   | "mqtt"
+  | "etcd"
   | "etcd";
 /**
  * An instance, with the fields of its registration that lists and events omit.

@@ -25,7 +25,7 @@ public final class AccessCli {
 
     /// For the help, which works without a node. A test compares it with the server's protocols.
     static final String PROTOCOLS =
-            "http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, consul, rocketmq, openwire, stomp or mqtt";
+            "http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, consul, rocketmq, openwire, stomp, mqtt or etcd";
 
     @Option(
             names = {"-h", "--help"},

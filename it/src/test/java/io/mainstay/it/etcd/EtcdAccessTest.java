@@ -135,14 +135,14 @@ class EtcdAccessTest {
     void namespacesAreSeparateStores() throws Exception {
         admin("PUT", "namespaces/shop", "{}");
         String bound = addUser("shop", "'role':'SERVICE','namespaces':['shop'],'home':'shop'");
-        String viewer = addUser("viewer", "'role':'VIEWER'");
+        String unbound = addUser("unbound", "'role':'SERVICE'");
         assertThat(anonymous.withHeaders("Authorization", bound).put("own", "1")).isEqualTo(2);
-        assertThat(anonymous.withHeaders("Authorization", viewer).get("own").isMissingNode())
+        assertThat(anonymous.withHeaders("Authorization", unbound).get("own").isMissingNode())
                 .isTrue();
         assertThat(
                         anonymous
                                 .withHeaders(
-                                        "Authorization", viewer, "x-mainstay-namespace", "shop")
+                                        "Authorization", unbound, "x-mainstay-namespace", "shop")
                                 .get("own")
                                 .isMissingNode())
                 .isFalse();
@@ -167,5 +167,23 @@ class EtcdAccessTest {
             admin("DELETE", "users/gone", "");
             assertThatThrownBy(watch::next).hasMessageContaining("invalid auth token");
         }
+    }
+
+    @Test
+    void namespaceHasAQuotaAndLeavesNoHistory() throws Exception {
+        admin("PUT", "namespaces/brief", "{'quotas':{'kv-bytes':200}}");
+        var client =
+                anonymous.withHeaders(
+                        "Authorization",
+                        addUser("any", "'role':'SERVICE'"),
+                        "x-mainstay-namespace",
+                        "brief");
+        long revision = client.put("a", "secret");
+        assertThatThrownBy(() -> client.put("b", "")).hasMessageContaining("kv-bytes");
+        client.ok("kv/deleterange", "{'key':<a>}");
+        admin("DELETE", "namespaces/brief", "");
+        admin("PUT", "namespaces/brief", "{}");
+        assertThatThrownBy(() -> client.ok("kv/range", "{'key':<a>,'revision':%d}", revision))
+                .hasMessageContaining("compacted");
     }
 }

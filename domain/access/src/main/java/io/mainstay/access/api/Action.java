@@ -4,7 +4,7 @@ package io.mainstay.access.api;
 public enum Action {
     /// Read as an application does: discover services, consume records, read znodes.
     READ,
-    /// Read the contents of configuration documents, which hold the passwords of applications.
+    /// Read the contents of documents and of etcd and Consul keys, which hold the passwords of applications.
     READ_SECRET,
     /// Change as an application does: register, produce, write znodes, run transactions, lock.
     WRITE,

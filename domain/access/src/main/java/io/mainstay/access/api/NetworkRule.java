@@ -34,9 +34,9 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
         return switch (protocol) {
             // Messaging has no read-only access, because consuming removes messages.
             case AMQP, OPENWIRE, STOMP, MQTT -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
-            case SEATA, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
+            case SEATA, ETCD, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
             case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
-            case HTTP, EUREKA, GRPC, CONSUL, KAFKA, ROCKETMQ, ZOOKEEPER, ETCD, DTM, NACOS, REDIS ->
+            case HTTP, EUREKA, GRPC, CONSUL, KAFKA, ROCKETMQ, ZOOKEEPER, DTM, NACOS, REDIS ->
                     List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE);
         };
     }

@@ -20,7 +20,9 @@ public enum Quota {
     DOCUMENTS(10),
 
     /// The estimated heap of Redis keys and scripts.
-    REDIS_BYTES(11);
+    REDIS_BYTES(11),
+    /// The estimated heap of etcd and Consul keys and leases, without their history.
+    KV_BYTES(12);
 
     /// The limit of a quota that is not set.
     public static final long UNLIMITED = Long.MAX_VALUE;

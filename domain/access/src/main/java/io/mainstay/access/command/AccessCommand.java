@@ -10,6 +10,7 @@ import io.mainstay.common.codec.CodedBy;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.FieldOrder;
+import io.mainstay.common.codec.Leveled;
 import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
 import io.mainstay.common.codec.WriteCondition;
@@ -144,9 +145,14 @@ public sealed interface AccessCommand {
     @Tag(16)
     @Since(FormatLevel.V0_3)
     record CreateOrUpdateNamespace(String name, @CodedBy(QuotasCodec.class) Map<Quota, Long> quotas)
-            implements Put {
+            implements Put, Leveled {
         public CreateOrUpdateNamespace {
             quotas = Map.copyOf(quotas);
+        }
+
+        @Override
+        public int requiredLevel() {
+            return quotas.containsKey(Quota.KV_BYTES) ? FormatLevel.V0_4 : 0;
         }
     }
 

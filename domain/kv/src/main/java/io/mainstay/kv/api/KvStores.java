@@ -19,6 +19,9 @@ public interface KvStores {
     /// Like [#list], from this node's views, which may lag.
     List<KvView> localViews();
 
+    /// Drops the history of a namespace, or reports a conflict if it has keys or leases.
+    void removeNamespace(String namespace, Consumer<Result<?>> done);
+
     /// Whether this node is in contact with a leader, so that its views advance.
     boolean hasLeader();
 

@@ -24,4 +24,8 @@ public sealed interface KvCommand {
     /// Raises all revisions above those that a restore has lost, and drops the history.
     @Tag(3)
     record SkipRevisions() implements KvCommand {}
+
+    /// Drops the history of a namespace's empty stores. Their revisions continue.
+    @Tag(4)
+    record RemoveNamespace(String namespace) implements KvCommand {}
 }

@@ -3,6 +3,7 @@ package io.mainstay.kv.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
@@ -115,6 +116,7 @@ public final class KvDomain implements Domain {
                                 new KvLimits(
                                         live.limitBytes(),
                                         Math.min(maxHistory, history.limitBytes())));
+        service.enforce(services.get(NamespaceQuota.Lookup.class).of("kv-bytes"));
         services.register(KvStores.class, service);
     }
 

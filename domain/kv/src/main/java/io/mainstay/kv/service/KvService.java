@@ -1,5 +1,6 @@
 package io.mainstay.kv.service;
 
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.MachineId;
@@ -38,6 +39,7 @@ public final class KvService implements KvStores {
     private final RaftGroup group;
     private final Platform platform;
     private final Supplier<KvLimits> limits;
+    private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("");
     private final CommandWriter<Result<?>> writer;
 
     /// A proposal holds only one kind of command, so mixed puts and deletes would not be batched.
@@ -115,6 +117,25 @@ public final class KvService implements KvStores {
         group.enableInlineCommit(endOfIteration);
     }
 
+    @Override
+    public void removeNamespace(String namespace, Consumer<Result<?>> done) {
+        if (isFinalized()) {
+            submit(new KvCommand.RemoveNamespace(namespace), true, done);
+        } else {
+            done.accept(Result.DONE);
+        }
+    }
+
+    void enforce(NamespaceQuota newQuota) {
+        quota = newQuota;
+    }
+
+    private KvLimits limitsOf(KvStoreId store) {
+        KvLimits shared = limits.get();
+        return new KvLimits(
+                shared.liveBytes(), shared.historyBytes(), quota.limit(store.namespace()));
+    }
+
     KvState state() {
         return machine.state();
     }
@@ -158,7 +179,7 @@ public final class KvService implements KvStores {
             Class<T> type,
             Consumer<Result<T>> done) {
         submit(
-                new KvCommand.Write(store, limits.get(), change),
+                new KvCommand.Write(store, limitsOf(store), change),
                 freesSpace,
                 result -> {
                     if (result instanceof Result.Rejected<?> rejected

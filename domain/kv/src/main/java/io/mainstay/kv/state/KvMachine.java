@@ -66,6 +66,8 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
                         yield Result.DONE;
                     }
                     case KvCommand.SkipRevisions _ -> skipRevisions(timeMs);
+                    case KvCommand.RemoveNamespace(String namespace) ->
+                            removeNamespace(namespace, timeMs);
                 };
         return Applied.of(reply);
     }
@@ -87,6 +89,15 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
                     KvError.NO_SPACE,
                     "Write rejected: etcd and Consul keys would take %d bytes, above kv.max-bytes or their share of memory.state-bytes (%d): delete data, or give every node a larger heap"
                             .formatted(next.liveBytes(), write.limits().liveBytes()));
+        }
+        String namespace = write.store().namespace();
+        long quota = write.limits().quotaBytes();
+        if (next.liveBytes() > quota
+                && next.quotaBytes(namespace) > Math.max(quota, state.quotaBytes(namespace))) {
+            return new Result.Rejected<>(
+                    KvError.QUOTA_EXCEEDED,
+                    "Quota exceeded: namespace '%s' is limited to %d kv-bytes"
+                            .formatted(namespace, quota));
         }
         state = next;
         return result;
@@ -142,6 +153,22 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
                 editor -> {
                     editor.raiseRevision(Math.max(base, editor.before().revision() + RESTORE_STEP));
                     editor.restartHistory();
+                });
+        return Result.DONE;
+    }
+
+    private Result<?> removeNamespace(String namespace, long timeMs) {
+        if (state.quotaBytes(namespace) > 0) {
+            return new Result.Rejected<>(
+                    Result.Kind.CONFLICT,
+                    "Namespace '%s' still has keys or leases".formatted(namespace));
+        }
+        editAll(
+                timeMs,
+                editor -> {
+                    if (editor.before().id().namespace().equals(namespace)) {
+                        editor.restartHistory();
+                    }
                 });
         return Result.DONE;
     }

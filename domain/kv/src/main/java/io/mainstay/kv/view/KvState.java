@@ -30,6 +30,14 @@ public record KvState(
         return view == null ? KvView.empty(id, baseRevision) : view;
     }
 
+    public long quotaBytes(String namespace) {
+        long bytes = 0;
+        for (KvProtocol protocol : KvProtocol.values()) {
+            bytes += view(new KvStoreId(namespace, protocol)).quotaBytes();
+        }
+        return bytes;
+    }
+
     public List<KvView> sortedViews() {
         return stores.values().stream().sorted(Comparator.comparing(KvView::id)).toList();
     }

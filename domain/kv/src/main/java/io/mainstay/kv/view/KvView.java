@@ -111,4 +111,9 @@ public record KvView(
     public long liveBytes() {
         return OVERHEAD_BYTES + entries.usedBytes() + leases.usedBytes() + lockDelays.usedBytes();
     }
+
+    /// Returns the bytes that count against the namespace's quota.
+    public long quotaBytes() {
+        return entries.usedBytes() + leases.usedBytes();
+    }
 }

@@ -76,6 +76,8 @@ public final class EtcdErrors {
                         of(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision");
                 case TOO_LARGE -> TOO_LARGE;
                 case NO_SPACE -> of(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
+                case QUOTA_EXCEEDED ->
+                        Status.RESOURCE_EXHAUSTED.withDescription(rejected.message());
                 case NOT_FINALIZED ->
                         Status.FAILED_PRECONDITION.withDescription(rejected.message());
             };

@@ -1,6 +1,7 @@
 package io.mainstay.head.etcd.handler;
 
 import static io.mainstay.access.api.Action.READ;
+import static io.mainstay.access.api.Action.READ_SECRET;
 import static io.mainstay.access.api.Action.WRITE;
 
 import com.google.protobuf.Message;
@@ -56,7 +57,7 @@ public final class EtcdMethods {
                 unary(
                         "etcdserverpb.KV/Range",
                         RangeRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         kv::range,
                         "kv/range"),
                 unary(
@@ -74,7 +75,7 @@ public final class EtcdMethods {
                 unary(
                         "etcdserverpb.KV/Txn",
                         TxnRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         kv::txn,
                         "kv/txn"),
                 unary(
@@ -86,7 +87,7 @@ public final class EtcdMethods {
                 stream(
                         "etcdserverpb.Watch/Watch",
                         WatchRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         EtcdWatchStream::new,
                         "watch"));
     }
@@ -115,14 +116,14 @@ public final class EtcdMethods {
                 unary(
                         "etcdserverpb.Lease/LeaseTimeToLive",
                         LeaseTimeToLiveRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         EtcdLeaseHandler::timeToLive,
                         "lease/timetolive",
                         "kv/lease/timetolive"),
                 unary(
                         "etcdserverpb.Lease/LeaseLeases",
                         EmptyRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         EtcdLeaseHandler::list,
                         "lease/leases",
                         "kv/lease/leases"));
@@ -163,13 +164,13 @@ public final class EtcdMethods {
                 unary(
                         "v3electionpb.Election/Leader",
                         LeaderRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         EtcdElectionHandler::leader,
                         "election/leader"),
                 stream(
                         "v3electionpb.Election/Observe",
                         LeaderRequest.getDefaultInstance(),
-                        READ,
+                        READ_SECRET,
                         EtcdObserveStream::new,
                         "election/observe"));
     }

@@ -8,6 +8,7 @@ import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.keyspace.api.KeyspaceService;
+import io.mainstay.kv.api.KvStores;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 
@@ -41,7 +42,8 @@ public final class AccessRoutes {
                                 access,
                                 new NamespaceUsage(context),
                                 context.find(Documents.class),
-                                context.find(KeyspaceService.class))
+                                context.find(KeyspaceService.class),
+                                context.find(KvStores.class))
                         .routes());
         return routes;
     }

@@ -21,6 +21,7 @@ import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.kv.api.KvStores;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -47,16 +48,19 @@ final class NamespaceCalls {
     private final NamespaceUsage usage;
     private final @Nullable Documents documents;
     private final @Nullable KeyspaceService keyspace;
+    private final @Nullable KvStores stores;
 
     NamespaceCalls(
             AccessControl access,
             NamespaceUsage usage,
             @Nullable Documents documents,
-            @Nullable KeyspaceService keyspace) {
+            @Nullable KeyspaceService keyspace,
+            @Nullable KvStores stores) {
         this.access = access;
         this.usage = usage;
         this.documents = documents;
         this.keyspace = keyspace;
+        this.stores = stores;
     }
 
     List<AdminRoute> routes() {
@@ -266,6 +270,25 @@ final class NamespaceCalls {
     }
 
     private void removeHistory(AdminRequest request, String name) {
+        if (stores == null) {
+            removeDocumentHistory(request, name);
+        } else {
+            stores.removeNamespace(
+                    name, request.onLoop(result -> onKvRemoved(request, name, result)));
+        }
+    }
+
+    private void onKvRemoved(AdminRequest request, String name, Result<?> result) {
+        if (result.isApplied()) {
+            removeDocumentHistory(request, name);
+        } else if (result.isRejectedAs(Result.Kind.CONFLICT)) {
+            respondInUse(request, name, Quota.KV_BYTES.externalName());
+        } else {
+            respondUnavailable(request);
+        }
+    }
+
+    private void removeDocumentHistory(AdminRequest request, String name) {
         if (documents == null) {
             removeFromAccess(request, name);
         } else {

@@ -73,7 +73,8 @@ final class NamespaceUsage {
         if (context.find(KvStores.class) instanceof KvStores stores) {
             CompletableFuture<List<KvView>> views = new CompletableFuture<>();
             stores.list(result -> result.complete(views));
-            counts.put("kv-bytes", views.thenApply(all -> kvBytes(all, namespace)));
+            counts.put(
+                    Quota.KV_BYTES.externalName(), views.thenApply(all -> kvBytes(all, namespace)));
         }
         ServiceRegistry registry = context.get(ServiceRegistry.class);
         if (registry.isSharded()) {
@@ -124,7 +125,7 @@ final class NamespaceUsage {
     private static long kvBytes(List<KvView> views, String namespace) {
         return views.stream()
                 .filter(view -> view.id().namespace().equals(namespace))
-                .mapToLong(view -> view.entries().usedBytes() + view.leases().usedBytes())
+                .mapToLong(KvView::quotaBytes)
                 .sum();
     }
 
