@@ -73,7 +73,6 @@ export type Protocol =
   | "openwire"
   | "stomp"
   | "mqtt"
-  | "etcd"
   | "etcd";
 /**
  * An instance, with the fields of its registration that lists and events omit.

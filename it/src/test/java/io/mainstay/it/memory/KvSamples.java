@@ -2,14 +2,14 @@ package io.mainstay.it.memory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvStoreId;
 
 import java.util.Map;
 import java.util.function.IntFunction;

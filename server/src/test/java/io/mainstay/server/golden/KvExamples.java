@@ -1,14 +1,14 @@
 package io.mainstay.server.golden;
 
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvStoreId;
 
 import java.util.List;
 

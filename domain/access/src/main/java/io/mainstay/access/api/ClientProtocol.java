@@ -32,6 +32,7 @@ public enum ClientProtocol implements NumberedEnum {
     SPRING_CONFIG(12),
     APOLLO(13),
     /// Consul's HTTP API.
+    @Since(6)
     CONSUL(22),
     /// RocketMQ's remoting protocol.
     ROCKETMQ(14),

@@ -1,7 +1,5 @@
 package io.mainstay.kv.api;
 
-import io.mainstay.kv.view.KvEntry;
-
 import java.util.List;
 
 /// The result of a Consul transaction, which has no effect unless all of its steps succeed.

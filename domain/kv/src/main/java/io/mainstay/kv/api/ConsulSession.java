@@ -4,7 +4,6 @@ import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kv.view.KvLease;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,6 @@
 package io.mainstay.kv.api;
 
 import io.mainstay.common.NumberedEnum;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.mainstay.kv.api;
 
 import io.mainstay.common.codec.Tag;
-import io.mainstay.kv.view.KvRange;
 
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,5 @@
 package io.mainstay.kv.api;
 
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvView;
-
 import java.util.List;
 
 /// The result of a [KvOperation]. It retains a whole view, so do not keep it.

@@ -1,12 +1,6 @@
 package io.mainstay.kv.api;
 
 import io.mainstay.common.Result;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
 
 import java.util.List;
 import java.util.function.Consumer;

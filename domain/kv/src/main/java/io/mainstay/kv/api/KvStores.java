@@ -1,8 +1,6 @@
 package io.mainstay.kv.api;
 
 import io.mainstay.common.Result;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
 
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,7 +1,5 @@
 package io.mainstay.kv.api;
 
-import io.mainstay.kv.view.KvEvent;
-
 import java.util.List;
 
 /// A cursor over the events of a range. It buffers nothing: a slow reader falls behind in the

@@ -2,9 +2,9 @@ package io.mainstay.kv.command;
 
 import io.mainstay.common.codec.Tag;
 import io.mainstay.kv.api.ConsulOperation;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLeaseTerms;
 
 import java.util.List;
 

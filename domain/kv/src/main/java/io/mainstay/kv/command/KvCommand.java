@@ -5,7 +5,7 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kv.view.KvStoreId;
+import io.mainstay.kv.api.KvStoreId;
 
 /// A command of the key-value state machine.
 @Encoded

@@ -20,11 +20,11 @@ import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kv.api.KvStores;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,11 +12,11 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.runtime.SessionTracker;
 import io.mainstay.kernel.runtime.TrackedSession;
 import io.mainstay.kv.api.KvError;
+import io.mainstay.kv.api.KvLease;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
-import io.mainstay.kv.view.KvLease;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.mainstay.kv.service;
 
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvRange;
 
 import java.util.Arrays;
 import java.util.LinkedHashSet;

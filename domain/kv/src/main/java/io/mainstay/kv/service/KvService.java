@@ -13,14 +13,14 @@ import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.api.KvStores;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
 import io.mainstay.platform.Platform;
 
 import java.time.Duration;

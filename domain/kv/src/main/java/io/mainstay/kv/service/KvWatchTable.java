@@ -3,12 +3,12 @@ package io.mainstay.kv.service;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.kv.api.KvEvent;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvStoreId;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvEvent;
-import io.mainstay.kv.view.KvRange;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,10 +4,10 @@ import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.ConsulOutcome;
 import io.mainstay.kv.api.ConsulOutcome.Status;
 import io.mainstay.kv.api.ConsulOutcome.Step;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.mainstay.kv.state;
 
 import io.mainstay.common.collection.CountedTree;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvEvent;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvLockDelay;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvEvent;
+import io.mainstay.kv.api.KvLease;
+import io.mainstay.kv.api.KvLeaseTerms;
+import io.mainstay.kv.api.KvLockDelay;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.mainstay.kv.state;
 
+import io.mainstay.kv.api.KvEvent;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.command.KvLimits;
-import io.mainstay.kv.view.KvEvent;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.mainstay.kv.state;
 
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvImportSummary;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.command.KvChange;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLeaseTerms;
 
 import java.util.Arrays;
 

@@ -12,14 +12,14 @@ import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kv.api.ConsulOutcome;
 import io.mainstay.kv.api.KvError;
+import io.mainstay.kv.api.KvLease;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvLeaseTerms;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

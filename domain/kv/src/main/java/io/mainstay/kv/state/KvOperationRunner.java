@@ -2,13 +2,13 @@ package io.mainstay.kv.state;
 
 import io.mainstay.common.Result;
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvOutcome;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.view.KvState;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

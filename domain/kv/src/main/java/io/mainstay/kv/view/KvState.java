@@ -2,6 +2,10 @@ package io.mainstay.kv.view;
 
 import io.mainstay.common.PersistentMap;
 import io.mainstay.common.collection.CountedTree;
+import io.mainstay.kv.api.KvLease;
+import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.kv.api.KvStoreId;
+import io.mainstay.kv.api.KvView;
 
 import org.jspecify.annotations.Nullable;
 

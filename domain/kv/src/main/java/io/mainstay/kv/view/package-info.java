@@ -1,5 +1,4 @@
-/// The immutable state of the stores. Start at [io.mainstay.kv.view.KvView]. Byte arrays are shared
-/// and never modified.
+/// The immutable state of all stores, which the state machine publishes.
 @NullMarked
 package io.mainstay.kv.view;
 

@@ -1,15 +1,15 @@
 package io.mainstay.kv.service;
 
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvEvent;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvEvent;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvStoreId;
 
 import java.util.Arrays;
 import java.util.List;

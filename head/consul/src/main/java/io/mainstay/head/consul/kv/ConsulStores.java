@@ -2,11 +2,11 @@ package io.mainstay.head.consul.kv;
 
 import io.mainstay.common.Result;
 import io.mainstay.head.consul.wire.ConsulException;
+import io.mainstay.kv.api.KvProtocol;
 import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import java.util.concurrent.CompletableFuture;
 

@@ -14,11 +14,11 @@ import io.mainstay.head.web.HttpResponses;
 import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.ConsulOperation.Verb;
 import io.mainstay.kv.api.ConsulOutcome;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvRange;
 import io.mainstay.kv.api.KvStore;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 

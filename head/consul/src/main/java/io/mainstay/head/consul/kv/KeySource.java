@@ -6,12 +6,12 @@ import io.mainstay.common.memory.HeapSize;
 import io.mainstay.head.consul.http.PooledCache;
 import io.mainstay.head.consul.http.QuerySource;
 import io.mainstay.head.consul.wire.ConsulException;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvEvent;
+import io.mainstay.kv.api.KvRange;
 import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvEvent;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,11 +12,11 @@ import io.mainstay.head.consul.wire.GoDuration;
 import io.mainstay.head.consul.wire.RequestFields;
 import io.mainstay.head.consul.wire.ResponseFields;
 import io.mainstay.kv.api.ConsulSession;
+import io.mainstay.kv.api.KvLease;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvStore;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.registry.api.ConsulCheck;
 import io.vertx.core.http.HttpMethod;
 

@@ -2,7 +2,7 @@ package io.mainstay.head.consul.kv;
 
 import io.mainstay.head.consul.http.QuerySource;
 import io.mainstay.kv.api.KvStore;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import java.util.concurrent.CompletableFuture;
 

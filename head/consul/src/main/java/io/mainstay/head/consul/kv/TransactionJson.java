@@ -9,7 +9,7 @@ import io.mainstay.head.consul.wire.ResponseFields;
 import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.ConsulOperation.Verb;
 import io.mainstay.kv.api.ConsulOutcome;
-import io.mainstay.kv.view.KvEntry;
+import io.mainstay.kv.api.KvEntry;
 
 import java.math.BigInteger;
 import java.util.Base64;

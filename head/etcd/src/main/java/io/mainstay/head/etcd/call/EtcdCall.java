@@ -14,9 +14,9 @@ import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.ConnectionPrincipal;
 import io.mainstay.head.etcd.wire.HeaderResponse;
 import io.mainstay.head.etcd.wire.ResponseHeader;
+import io.mainstay.kv.api.KvProtocol;
 import io.mainstay.kv.api.KvStore;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvStoreId;
+import io.mainstay.kv.api.KvStoreId;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -13,7 +13,7 @@ import io.mainstay.head.etcd.wire.AlarmResponse;
 import io.mainstay.head.etcd.wire.MemberListResponse;
 import io.mainstay.head.etcd.wire.StatusResponse;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import org.jspecify.annotations.Nullable;
 

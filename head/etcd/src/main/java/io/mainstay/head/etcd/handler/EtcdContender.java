@@ -7,13 +7,13 @@ import io.mainstay.common.Result;
 import io.mainstay.head.etcd.call.EtcdCall;
 import io.mainstay.head.etcd.call.EtcdErrors;
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
 
 import java.util.ArrayList;
 import java.util.Comparator;

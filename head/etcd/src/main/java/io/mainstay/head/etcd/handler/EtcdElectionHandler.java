@@ -16,9 +16,9 @@ import io.mainstay.head.etcd.wire.ProclaimRequest;
 import io.mainstay.head.etcd.wire.ResignRequest;
 import io.mainstay.head.etcd.wire.UnlockRequest;
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvOperation;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvRange;
 
 import java.util.List;
 

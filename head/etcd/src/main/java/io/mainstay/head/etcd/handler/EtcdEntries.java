@@ -6,8 +6,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.head.etcd.wire.KeyValue;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvRange;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.mainstay.head.etcd.call.EtcdErrors;
 import io.mainstay.head.etcd.call.EtcdReceiver;
 import io.mainstay.head.etcd.wire.LeaseId;
 import io.mainstay.head.etcd.wire.LeaseResponse;
-import io.mainstay.kv.view.KvLease;
+import io.mainstay.kv.api.KvLease;
 
 import org.jspecify.annotations.Nullable;
 

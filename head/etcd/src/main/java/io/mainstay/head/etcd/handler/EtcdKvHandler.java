@@ -13,7 +13,7 @@ import io.mainstay.head.etcd.wire.RequestOp;
 import io.mainstay.head.etcd.wire.ResponseOp;
 import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.kv.api.KvOperation;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import java.util.function.Function;
 import java.util.stream.Stream;

@@ -9,10 +9,10 @@ import io.mainstay.head.etcd.wire.LeaseLeasesResponse;
 import io.mainstay.head.etcd.wire.LeaseResponse;
 import io.mainstay.head.etcd.wire.LeaseTimeToLiveRequest;
 import io.mainstay.head.etcd.wire.LeaseTimeToLiveResponse;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvLease;
+import io.mainstay.kv.api.KvLeaseTerms;
+import io.mainstay.kv.api.KvView;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;

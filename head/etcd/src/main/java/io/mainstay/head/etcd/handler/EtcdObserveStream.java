@@ -8,10 +8,10 @@ import io.mainstay.head.etcd.call.EtcdErrors;
 import io.mainstay.head.etcd.call.EtcdReceiver;
 import io.mainstay.head.etcd.wire.LeaderRequest;
 import io.mainstay.head.etcd.wire.LeaderResponse;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvRange;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ import io.mainstay.head.etcd.wire.RequestOp;
 import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.kv.api.KvCompare;
 import io.mainstay.kv.api.KvOperation;
-import io.mainstay.kv.view.KvRange;
+import io.mainstay.kv.api.KvRange;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -12,8 +12,8 @@ import io.mainstay.head.etcd.wire.ResponseHeader;
 import io.mainstay.head.etcd.wire.ResponseOp;
 import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.head.etcd.wire.TxnResponse;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvOutcome;
-import io.mainstay.kv.view.KvEntry;
 
 import java.util.Arrays;
 import java.util.Comparator;

@@ -10,8 +10,8 @@ import io.mainstay.head.etcd.call.EtcdReceiver;
 import io.mainstay.head.etcd.wire.WatchCreateRequest;
 import io.mainstay.head.etcd.wire.WatchRequest;
 import io.mainstay.head.etcd.wire.WatchResponse;
+import io.mainstay.kv.api.KvRange;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvRange;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -5,8 +5,8 @@ import io.mainstay.head.etcd.wire.Event;
 import io.mainstay.head.etcd.wire.KeyValue;
 import io.mainstay.head.etcd.wire.WatchCreateRequest;
 import io.mainstay.head.etcd.wire.WatchResponse;
+import io.mainstay.kv.api.KvEvent;
 import io.mainstay.kv.api.KvWatch;
-import io.mainstay.kv.view.KvEvent;
 
 import java.util.List;
 

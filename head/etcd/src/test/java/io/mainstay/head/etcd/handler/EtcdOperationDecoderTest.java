@@ -9,12 +9,12 @@ import io.mainstay.head.etcd.wire.RequestOp;
 import io.mainstay.head.etcd.wire.ResponseHeader;
 import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
 import io.mainstay.kv.command.KvLimits;
 import io.mainstay.kv.state.KvMachine;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvStoreId;
 import io.mainstay.platform.sim.Fuzzer;
 
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceStats;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.service.RegistryReadBarrier;

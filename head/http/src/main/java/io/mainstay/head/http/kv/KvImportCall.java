@@ -3,11 +3,11 @@ package io.mainstay.head.http.kv;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvImportSummary;
+import io.mainstay.kv.api.KvLeaseTerms;
+import io.mainstay.kv.api.KvProtocol;
 import io.mainstay.kv.api.KvStore;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLeaseTerms;
-import io.mainstay.kv.view.KvProtocol;
 
 import java.util.ArrayList;
 import java.util.Base64;

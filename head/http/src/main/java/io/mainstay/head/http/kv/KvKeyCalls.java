@@ -7,12 +7,12 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.api.KvRange;
 import io.mainstay.kv.api.KvStore;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvRange;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.mainstay.head.http.kv;
 
 import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.PayloadText;
-import io.mainstay.kv.view.KvEntry;
+import io.mainstay.kv.api.KvEntry;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.kv.api.KvEntry;
+import io.mainstay.kv.api.KvLease;
 import io.mainstay.kv.api.KvStore;
-import io.mainstay.kv.view.KvEntry;
-import io.mainstay.kv.view.KvLease;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 
 import org.jspecify.annotations.Nullable;
 

@@ -9,11 +9,11 @@ import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.kv.api.KvProtocol;
 import io.mainstay.kv.api.KvStore;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.api.KvStores;
-import io.mainstay.kv.view.KvProtocol;
-import io.mainstay.kv.view.KvStoreId;
-import io.mainstay.kv.view.KvView;
+import io.mainstay.kv.api.KvView;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;

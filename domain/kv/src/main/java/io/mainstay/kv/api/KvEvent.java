@@ -1,4 +1,4 @@
-package io.mainstay.kv.view;
+package io.mainstay.kv.api;
 
 import io.mainstay.common.collection.Weighted;
 

@@ -1,4 +1,4 @@
-package io.mainstay.kv.view;
+package io.mainstay.kv.api;
 
 /// The properties of a lease that its client chooses.
 ///

@@ -1,4 +1,4 @@
-package io.mainstay.kv.view;
+package io.mainstay.kv.api;
 
 /// Identifies a store, which has its own keys, revisions and leases.
 public record KvStoreId(String namespace, KvProtocol protocol) implements Comparable<KvStoreId> {

@@ -1,4 +1,4 @@
-package io.mainstay.kv.view;
+package io.mainstay.kv.api;
 
 import org.jspecify.annotations.Nullable;
 
