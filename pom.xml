@@ -202,7 +202,7 @@
     <paho.version>1.2.5</paho.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
     <jedis.version>7.0.0</jedis.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <lettuce.version>6.8.2.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>
     <shedlock.version>6.9.2</shedlock.version>

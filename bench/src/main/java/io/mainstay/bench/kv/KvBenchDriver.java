@@ -20,6 +20,7 @@ final class KvBenchDriver {
     private static final int CONCURRENCY = 32;
     private static final int WATCHERS = 1_000;
     private static final int WARM_UP_ROUNDS = 3;
+    private static final int NOTIFICATIONS_PER_REQUEST = 8;
     private static final String VALUE = "v".repeat(256);
 
     record BenchedServer(String name, long pid, KvBenchClient client) {}
@@ -31,8 +32,9 @@ final class KvBenchDriver {
 
     @Option(
             names = "--requests",
-            description = "Writes, reads and notifications per round (default: ${DEFAULT-VALUE})")
-    private int requests = 20_000;
+            description =
+                    "Writes and reads per round, with eight times as many notifications (default: ${DEFAULT-VALUE})")
+    private int requests = 15_000;
 
     private final RoundMedians cpu = new RoundMedians();
     private final RoundMedians rates = new RoundMedians();
@@ -86,7 +88,7 @@ final class KvBenchDriver {
 
     /// Waits for all watchers after each write, so that no server can merge notifications.
     private int fanOut(KvBenchClient client, Semaphore changes) throws Exception {
-        int writes = Math.ceilDiv(requests, WATCHERS);
+        int writes = Math.ceilDiv(NOTIFICATIONS_PER_REQUEST * requests, WATCHERS);
         for (int i = 0; i < writes; i++) {
             client.put(key(0), i + VALUE).get(1, TimeUnit.MINUTES);
             acquire(changes, WATCHERS);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -291,5 +293,20 @@ class EtcdClientsTest {
                 """;
         assertThat(EtcdPrograms.run("/usr/bin/python3", "-c", script, "" + node.port("etcd")))
                 .contains("passed 2");
+    }
+
+    /// The lease outlasts the two minutes after which an idle connection is closed.
+    @Test
+    @Timeout(300)
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void silentWatchStaysOpen() throws Exception {
+        json.ok("lease/grant", "{'ID':88,'TTL':125}");
+        json.ok("kv/put", "{'key':<silent>,'lease':88}");
+        try (var watch =
+                json.withTimeout(Duration.ofMinutes(4)).stream(
+                        "watch", "{'create_request':{'key':<silent>}}")) {
+            watch.next();
+            assertThat(watch.next().at("/events/0/type").asString()).isEqualTo("DELETE");
+        }
     }
 }
