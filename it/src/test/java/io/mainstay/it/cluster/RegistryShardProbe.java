@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /// Reads the state of the sharded registry from the nodes' metrics, and fills it.
-final class RegistryShardProbe {
+public final class RegistryShardProbe {
     static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private RegistryShardProbe() {}
@@ -26,7 +26,7 @@ final class RegistryShardProbe {
                 .sum();
     }
 
-    static void awaitSpread(TestCluster<?> cluster, int shards) {
+    public static void awaitSpread(TestCluster<?> cluster, int shards) {
         for (TestNode node : cluster.running()) {
             Conditions.await(
                     shards + " even shards",

@@ -79,6 +79,16 @@ class ConsulApiTest {
     }
 
     @Test
+    void containersOfOneMachineKeepTheirPorts() {
+        for (int port : List.of(2, 3, 2, 3)) {
+            consul.from("127.0.0." + port)
+                    .register("{'Name':'mapped','Address':'machine','Port':%d}", port);
+        }
+        assertThat(consul.get("catalog/service/mapped").each("/ServicePort"))
+                .containsExactly("2", "3");
+    }
+
+    @Test
     void probedHostsBehindOneAddressBothStay() throws Exception {
         try (CheckTarget target = new CheckTarget()) {
             for (String host : List.of("a", "b", "a", "b")) {

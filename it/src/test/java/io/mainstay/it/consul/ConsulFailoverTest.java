@@ -5,6 +5,7 @@ import static io.mainstay.it.consul.ConsulClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.cluster.RegistryShardProbe;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.consul.ConsulClient.Reply;
 import io.mainstay.testkit.NodeProcess;
@@ -88,8 +89,7 @@ class ConsulFailoverTest {
                 TestCluster<EmbeddedNode> cluster =
                         TestCluster.embedded(directory, 4, ConsulClient.ENABLED)) {
             List<ConsulClient> clients = cluster.nodes().stream().map(ConsulClient::new).toList();
-            cluster.awaitStatus("shards", status -> status.toString().contains("registry-"));
-            cluster.awaitBalanced();
+            RegistryShardProbe.awaitSpread(cluster, 8);
             clients.getLast().register(PROBED, target.url());
             assertIndexesAreValidEverywhere(clients);
             clients.forEach(client -> client.awaitCheck("probed", "passing", ""));

@@ -100,7 +100,7 @@ class ConsulFrameworksTest {
                         ConsulTool.start(
                                 directory,
                                 consul.port(),
-                                "/usr/bin/prometheus",
+                                ConsulTool.PROMETHEUS,
                                 "--config.file=prometheus.yml",
                                 "--storage.tsdb.path=tsdb",
                                 "--web.listen-address=127.0.0.1:" + port)) {

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// A program that `.ci/run` installs. A test that lacks it is skipped, except in CI.
 record ConsulTool(Process process, Path log) implements AutoCloseable {
     static final String CONSUL = ConsulProcess.PROGRAM;
+    static final String PROMETHEUS = "/opt/mainstay-consul-prometheus/bin/prometheus";
     static final String TRAEFIK = "/opt/mainstay-consul/bin/traefik";
 
     static void assumeInstalled(String path) {

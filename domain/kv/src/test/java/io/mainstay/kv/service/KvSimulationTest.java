@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.kv.view.KvProtocol;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -16,6 +17,14 @@ class KvSimulationTest {
                 "domain/kv KvSimulationTest#readsWatchesAndLocksAreConsistent",
                 4,
                 () -> new KvWorkload(KvWorkload.Bug.NONE));
+    }
+
+    @Test
+    void consulKeysAndLocksAreConsistent() {
+        SimulationRunner.run(
+                "domain/kv KvSimulationTest#consulKeysAndLocksAreConsistent",
+                3,
+                () -> new KvWorkload(KvProtocol.CONSUL, KvWorkload.Bug.NONE));
     }
 
     @Test

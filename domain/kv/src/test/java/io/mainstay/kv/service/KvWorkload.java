@@ -1,5 +1,6 @@
 package io.mainstay.kv.service;
 
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
@@ -8,6 +9,7 @@ import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
+import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.KvCompare;
 import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
@@ -48,6 +50,7 @@ final class KvWorkload implements SimWorkload {
         LOCAL_KEEP_ALIVE
     }
 
+    private final KvProtocol protocol;
     private final Bug bug;
     private final SimulatedRpcNetwork network = new SimulatedRpcNetwork();
     private final Map<Integer, KvMachine> machines = new TreeMap<>();
@@ -62,6 +65,11 @@ final class KvWorkload implements SimWorkload {
     private int targetHolders = Integer.MAX_VALUE;
 
     KvWorkload(Bug bug) {
+        this(KvProtocol.ETCD, bug);
+    }
+
+    KvWorkload(KvProtocol protocol, Bug bug) {
+        this.protocol = protocol;
         this.bug = bug;
     }
 
@@ -144,7 +152,7 @@ final class KvWorkload implements SimWorkload {
                                     rpc,
                                     host.startRuntime(rpc, group -> group),
                                     () -> RandomKvCommands.LIMITS)
-                            .store(new KvStoreId("default", KvProtocol.ETCD));
+                            .store(new KvStoreId("default", protocol));
             if (bug == Bug.NO_NOTIFICATIONS) {
                 machine.observe(() -> {});
             }
@@ -161,7 +169,33 @@ final class KvWorkload implements SimWorkload {
             };
         }
 
-        void putIfVersion(byte[] key, long version, long lease, Consumer<KvView> onSuccess) {
+        /// Replaces the entry that was seen, or takes a free lock. `onSuccess` receives the revision.
+        void putIfUnchanged(byte[] key, KvEntry seen, long lease, Consumer<Long> onSuccess) {
+            long version = seen == null ? 0 : seen.version();
+            if (protocol == KvProtocol.CONSUL) {
+                var verb = lease == 0 ? ConsulOperation.Verb.CAS : ConsulOperation.Verb.LOCK;
+                store.transact(
+                        List.of(
+                                new ConsulOperation(
+                                        verb,
+                                        key,
+                                        key,
+                                        version,
+                                        seen == null ? 0 : seen.modRevision(),
+                                        lease)),
+                        ifApplied(
+                                outcome -> {
+                                    if (outcome.succeeded()) {
+                                        onSuccess.accept(
+                                                outcome.steps()
+                                                        .getFirst()
+                                                        .entries()
+                                                        .getFirst()
+                                                        .modRevision());
+                                    }
+                                }));
+                return;
+            }
             store.execute(
                     new KvOperation.Txn(
                             List.of(KvCompare.equal(key, KvCompare.Field.VERSION, version)),
@@ -170,7 +204,7 @@ final class KvWorkload implements SimWorkload {
                     ifApplied(
                             outcome -> {
                                 if (outcome.succeeded()) {
-                                    onSuccess.accept(outcome.view());
+                                    onSuccess.accept(outcome.view().revision());
                                 }
                             }));
         }
@@ -185,9 +219,9 @@ final class KvWorkload implements SimWorkload {
                         long version = versionIn(view);
                         check(version >= min, "stale read");
                         highestSeen = Math.max(highestSeen, version);
-                        putIfVersion(
+                        putIfUnchanged(
                                 COUNTER,
-                                version,
+                                view.get(COUNTER),
                                 0,
                                 _ -> {
                                     check(replaced.add(version), "lost update");
@@ -233,14 +267,14 @@ final class KvWorkload implements SimWorkload {
             long sent = host.nanos();
             if (acquiredNanos.size() < targetHolders) {
                 store.grant(
-                        KvLeaseTerms.of(0, TTL_MS),
+                        new KvLeaseTerms(0, TTL_MS, protocol == KvProtocol.CONSUL, 0, new byte[0]),
                         ifApplied(
                                 lease ->
-                                        putIfVersion(
+                                        putIfUnchanged(
                                                 LOCK,
-                                                0,
+                                                null,
                                                 lease.id(),
-                                                view -> hold(lease.id(), view.revision(), sent))));
+                                                token -> hold(lease.id(), token, sent))));
             }
         }
 

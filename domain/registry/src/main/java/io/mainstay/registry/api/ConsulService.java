@@ -23,18 +23,4 @@ public record ConsulService(
     public boolean hasTag(String tag) {
         return tags.stream().anyMatch(tag::equalsIgnoreCase);
     }
-
-    public ConsulService withTags(List<String> newTags) {
-        return new ConsulService(
-                id,
-                name,
-                newTags,
-                address,
-                port,
-                taggedAddresses,
-                meta,
-                passingWeight,
-                warningWeight,
-                enablesTagOverride);
-    }
 }

@@ -197,14 +197,15 @@ public final class CatalogNodeEditor {
                         namespace,
                         () ->
                                 CatalogStore.forAll(
-                                        store.servicesOn(namespace, name),
-                                        entry -> store.remove(entry.key())))
+                                        store.servicesOn(namespace, name)
+                                                .map(CatalogEntry::key)
+                                                .toList(),
+                                        store::remove))
                 .thenCompose(_ -> store.remove(recordKey));
     }
 
     private Stream<CatalogEntry> entries() {
-        return Stream.concat(
-                store.find(recordKey).stream(), store.servicesOn(namespace, name).stream());
+        return Stream.concat(store.find(recordKey).stream(), store.servicesOn(namespace, name));
     }
 
     private Optional<CatalogEntry> findService(String id) {
@@ -212,7 +213,7 @@ public final class CatalogNodeEditor {
     }
 
     private Stream<CatalogEntry> find(NamespaceIndex.Field field, String value) {
-        return store.index(namespace).find(field, value).stream()
-                .filter(entry -> entry.instance().node().name().equalsIgnoreCase(name));
+        return store.index(namespace).stream(
+                field, value, owner -> owner.node().equalsIgnoreCase(name));
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.registry.consul;
 
 import io.mainstay.registry.api.ConsulInstance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.util.Collection;
@@ -63,10 +64,9 @@ public record CatalogSnapshot(
                 .map(CatalogEntry::effective);
     }
 
-    public Stream<CatalogEntry> nodeRecords() {
+    public Stream<RegisteredInstance> nodeRecords() {
         return services.stream()
                 .filter(view -> view.service().equals(ConsulInstance.NODES_SERVICE))
-                .flatMap(view -> view.instances().stream())
-                .map(CatalogEntry::effective);
+                .flatMap(view -> view.instances().stream());
     }
 }

@@ -27,11 +27,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Reads Consul instances, and changes them by compare-and-set. Thread-safe.
 final class CatalogStore {
     static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
     private static final int MAX_ATTEMPTS = 64;
+    private static final int MAX_CONCURRENT_WRITES = 128;
 
     /// Computes the next state of an instance; null stands for an absent one. May run several times.
     interface Edit {
@@ -71,8 +74,8 @@ final class CatalogStore {
         return backend.registry().instance(key).map(CatalogEntry::declared);
     }
 
-    List<CatalogEntry> servicesOn(String namespace, String node) {
-        return index(namespace).find(Field.NODE, node.toLowerCase(Locale.ROOT));
+    Stream<CatalogEntry> servicesOn(String namespace, String node) {
+        return index(namespace).stream(Field.NODE, node.toLowerCase(Locale.ROOT), _ -> true);
     }
 
     CompletableFuture<Boolean> awaitCurrent(ReadScope scope, Duration maxAge) {
@@ -148,8 +151,8 @@ final class CatalogStore {
 
     private CompletableFuture<Boolean> copyToServices(InstanceKey node) {
         return forAll(
-                servicesOn(node.namespace(), node.instanceId()),
-                entry -> copyNodeRecord(entry.key()));
+                servicesOn(node.namespace(), node.instanceId()).map(CatalogEntry::key).toList(),
+                this::copyNodeRecord);
     }
 
     CompletableFuture<Boolean> copyNodeRecord(InstanceKey key) {
@@ -176,10 +179,20 @@ final class CatalogStore {
                 .withResult(check.status(), check.output());
     }
 
+    /// Runs a bounded number of actions at a time.
     static <T> CompletableFuture<Boolean> forAll(
             Collection<T> items, Function<T, CompletableFuture<Boolean>> action) {
-        return CompletableFuture.allOf(
-                        items.stream().map(action).toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> true);
+        CompletableFuture<?> last = DONE;
+        for (List<T> batch :
+                items.stream().gather(Gatherers.windowFixed(MAX_CONCURRENT_WRITES)).toList()) {
+            last =
+                    last.thenCompose(
+                            _ ->
+                                    CompletableFuture.allOf(
+                                            batch.stream()
+                                                    .map(action)
+                                                    .toArray(CompletableFuture<?>[]::new)));
+        }
+        return last.thenApply(_ -> true);
     }
 }

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /// Runs the checks of the services that this node leads, and writes their results. Thread-safe.
 ///
@@ -197,36 +197,50 @@ final class CheckScheduler {
 
     /// Copies the results of node checks to the node's services, and completes a copy that a crash interrupted.
     private void repairNodeCopies() {
-        Map<String, List<CatalogEntry>> byNamespace;
+        List<InstanceChecks> all;
         synchronized (this) {
-            byNamespace =
-                    tracked.values().stream()
-                            .map(InstanceChecks::entry)
-                            .filter(entry -> !entry.instance().isNodeRecord())
-                            .collect(Collectors.groupingBy(entry -> entry.key().namespace()));
+            all = List.copyOf(tracked.values());
         }
-        byNamespace.forEach(
-                (namespace, entries) -> {
-                    ReadScope nodes = ReadScope.ofService(namespace, ConsulInstance.NODES_SERVICE);
-                    if (backend.registry().isKnown(nodes)) {
-                        entries.stream()
-                                .filter(
-                                        entry ->
-                                                !store.withNodeRecord(namespace, entry.instance())
-                                                        .equals(entry.instance()))
-                                .limit(MAX_WRITES_PER_TICK)
-                                .forEach(
-                                        entry -> {
-                                            // The next scan retries a failure.
-                                            var _ =
-                                                    store.awaitCurrent(nodes, Duration.ZERO)
-                                                            .thenCompose(
-                                                                    _ ->
-                                                                            store.copyNodeRecord(
-                                                                                    entry.key()));
-                                        });
-                    }
-                });
+        Map<String, Boolean> isKnown = new HashMap<>();
+        all.stream()
+                .filter(
+                        checks ->
+                                isKnown.computeIfAbsent(
+                                        checks.entry().key().namespace(),
+                                        namespace ->
+                                                backend.registry().isKnown(nodesOf(namespace))))
+                .filter(this::hasStaleNodeCopy)
+                .limit(MAX_WRITES_PER_TICK)
+                .forEach(checks -> repairNodeCopy(checks.entry().key()));
+    }
+
+    private static ReadScope nodesOf(String namespace) {
+        return ReadScope.ofService(namespace, ConsulInstance.NODES_SERVICE);
+    }
+
+    private boolean hasStaleNodeCopy(InstanceChecks checks) {
+        CatalogEntry entry = checks.entry();
+        ConsulInstance instance = entry.instance();
+        String namespace = entry.key().namespace();
+        long nodeRevision =
+                backend.registry()
+                        .instance(CatalogStore.nodeKey(namespace, instance.node().name()))
+                        .map(RegisteredInstance::revision)
+                        .orElse(0L);
+        List<Long> revisions = List.of(entry.stored().revision(), nodeRevision);
+        if (instance.isNodeRecord() || revisions.equals(checks.comparedRevisions)) {
+            return false;
+        }
+        boolean isStale = !store.withNodeRecord(namespace, instance).equals(instance);
+        checks.comparedRevisions = isStale ? List.of() : revisions;
+        return isStale;
+    }
+
+    /// The next scan retries a failure.
+    private void repairNodeCopy(InstanceKey key) {
+        var _ =
+                store.awaitCurrent(nodesOf(key.namespace()), Duration.ZERO)
+                        .thenCompose(_ -> store.copyNodeRecord(key));
     }
 
     private void startProbes() {

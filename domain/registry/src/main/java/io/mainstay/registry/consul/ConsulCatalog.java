@@ -75,12 +75,13 @@ public final class ConsulCatalog {
     public Optional<ConsulCheck> findCheck(String namespace, String node, String id) {
         return Stream.concat(
                         store.find(CatalogStore.nodeKey(namespace, node)).stream(),
-                        store.index(namespace).find(NamespaceIndex.Field.CHECK_ID, id).stream())
+                        store.index(namespace).stream(
+                                NamespaceIndex.Field.CHECK_ID,
+                                id,
+                                owner ->
+                                        owner.node().equalsIgnoreCase(node)
+                                                || owner.agent().equals(ConsulInstance.ANY_AGENT)))
                 .map(CatalogEntry::instance)
-                .filter(
-                        instance ->
-                                instance.node().name().equalsIgnoreCase(node)
-                                        || instance.agent().equals(ConsulInstance.ANY_AGENT))
                 .flatMap(instance -> Stream.ofNullable(instance.check(id)))
                 .findFirst();
     }
@@ -88,7 +89,7 @@ public final class ConsulCatalog {
     /// Returns a node that has a record or Consul services. The namespace must have been awaited.
     public Optional<ConsulNode> findNode(String namespace, String name) {
         return store.find(CatalogStore.nodeKey(namespace, name))
-                .or(() -> store.servicesOn(namespace, name).stream().findFirst())
+                .or(() -> store.servicesOn(namespace, name).findFirst())
                 .map(entry -> entry.instance().node());
     }
 

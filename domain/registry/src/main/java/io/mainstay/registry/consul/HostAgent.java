@@ -8,11 +8,13 @@ import io.mainstay.registry.api.ConsulNode;
 import io.mainstay.registry.api.ConsulService;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ReadScope;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.consul.NamespaceIndex.Field;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,14 +54,15 @@ public final class HostAgent {
     }
 
     /// Returns its services and its node record. The namespace must have been awaited.
-    public List<CatalogEntry> entries() {
-        NamespaceIndex index = store.index(namespace);
-        return Stream.of(
-                        index.find(Field.AGENT, ConsulInstance.ANY_AGENT),
-                        index.find(Field.AGENT, host),
-                        store.find(nodeKey()).stream().toList())
-                .flatMap(List::stream)
-                .map(entry -> CatalogEntry.effective(entry.stored()))
+    public List<RegisteredInstance> instances() {
+        Stream<CatalogEntry> services =
+                Stream.of(host, ConsulInstance.ANY_AGENT)
+                        .flatMap(
+                                agent ->
+                                        store.index(namespace).stream(
+                                                Field.AGENT, agent, _ -> true));
+        return Stream.concat(store.find(nodeKey()).stream(), services)
+                .map(CatalogEntry::stored)
                 .toList();
     }
 
@@ -69,8 +72,7 @@ public final class HostAgent {
     }
 
     private List<CatalogEntry> find(Field field, String id) {
-        List<CatalogEntry> all = store.index(namespace).find(field, id);
-        List<Predicate<ConsulInstance>> preferences =
+        List<Predicate<NamespaceIndex.Owner>> preferences =
                 List.of(
                         each -> each.agent().equals(host),
                         each -> !each.agent().isEmpty() && each.address().equals(host),
@@ -79,11 +81,7 @@ public final class HostAgent {
                                         ? !each.agent().isEmpty()
                                         : each.agent().equals(ConsulInstance.ANY_AGENT));
         return preferences.stream()
-                .map(
-                        matches ->
-                                all.stream()
-                                        .filter(entry -> matches.test(entry.instance()))
-                                        .toList())
+                .map(matches -> store.index(namespace).find(field, id, matches))
                 .filter(found -> !found.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -114,64 +112,69 @@ public final class HostAgent {
     /// @param replacesChecks whether to remove the checks that are not given
     public CompletableFuture<Boolean> register(
             ConsulService service, List<ConsulCheck> checks, boolean replacesChecks) {
+        return store.whenCurrent(namespace, () -> putService(service, checks, replacesChecks));
+    }
+
+    private CompletableFuture<Boolean> putService(
+            ConsulService service, List<ConsulCheck> checks, boolean replacesChecks) {
+        checks.forEach(check -> requireUnused(check.id(), service.id()));
         String address = service.address().isEmpty() ? host : service.address();
         String agent = isShared ? ConsulInstance.ANY_AGENT : host;
+        InstanceKey key = keyOf(service, address);
+        List<CatalogEntry> replaced = new ArrayList<>();
+        boolean needsOwnNode = isShared;
+        for (CatalogEntry other :
+                store.index(namespace)
+                        .find(
+                                Field.SERVICE_ID,
+                                service.id(),
+                                owner -> owner.agent().equals(agent))) {
+            if (other.key().equals(key)) {
+                continue;
+            }
+            if (isReplaced(other.instance(), address)) {
+                replaced.add(other);
+            } else {
+                needsOwnNode |= other.instance().node().name().equals(node().name());
+            }
+        }
+        ConsulInstance added =
+                new ConsulInstance(
+                        agent,
+                        needsOwnNode ? ConsulNode.ofHost(address) : node(),
+                        service,
+                        List.of(),
+                        List.of());
+        ConsulInstance moved = replaced.isEmpty() ? null : replaced.getFirst().instance();
+        CatalogStore.Edit edit =
+                current ->
+                        store.withNodeRecord(
+                                namespace,
+                                merge(
+                                        current == null ? moved : current,
+                                        added,
+                                        checks,
+                                        replacesChecks));
+        return restartTimers(key, checks)
+                .thenCompose(isForced -> store.edit(key, isForced, edit))
+                .thenCompose(
+                        _ -> CatalogStore.forAll(replaced, entry -> store.remove(entry.key())));
+    }
+
+    /// Adds the port for containers that publish different ports of one machine under one id.
+    private InstanceKey keyOf(ConsulService service, String address) {
         InstanceKey key = CatalogStore.serviceKey(namespace, service, address);
-        return store.whenCurrent(
-                namespace,
-                () -> {
-                    checks.forEach(check -> requireUnused(check.id(), service.id()));
-                    List<CatalogEntry> namesakes =
-                            store.index(namespace).find(Field.SERVICE_ID, service.id()).stream()
-                                    .filter(
-                                            entry ->
-                                                    entry.instance().agent().equals(agent)
-                                                            && !entry.key().equals(key))
-                                    .toList();
-                    List<CatalogEntry> replaced =
-                            namesakes.stream()
-                                    .filter(entry -> isReplaced(entry.instance(), address))
-                                    .toList();
-                    boolean isIdTaken =
-                            namesakes.stream()
-                                    .anyMatch(
-                                            entry ->
-                                                    !replaced.contains(entry)
-                                                            && entry.instance()
-                                                                    .node()
-                                                                    .name()
-                                                                    .equals(node().name()));
-                    ConsulInstance added =
-                            new ConsulInstance(
-                                    agent,
-                                    isShared || isIdTaken ? ConsulNode.ofHost(address) : node(),
-                                    service,
-                                    List.of(),
-                                    List.of());
-                    return restartTimers(key, checks)
-                            .thenCompose(
-                                    isForced ->
-                                            store.edit(
-                                                    key,
-                                                    isForced,
-                                                    current ->
-                                                            store.withNodeRecord(
-                                                                    namespace,
-                                                                    merge(
-                                                                            current == null
-                                                                                            && !replaced
-                                                                                                    .isEmpty()
-                                                                                    ? replaced.getFirst()
-                                                                                            .instance()
-                                                                                    : current,
-                                                                            added,
-                                                                            checks,
-                                                                            replacesChecks))))
-                            .thenCompose(
-                                    _ ->
-                                            CatalogStore.forAll(
-                                                    replaced, entry -> store.remove(entry.key())));
-                });
+        return store.find(key)
+                        .filter(entry -> isOtherEndpoint(entry.instance(), service))
+                        .isPresent()
+                ? CatalogStore.serviceKey(namespace, service, address + ":" + service.port())
+                : key;
+    }
+
+    private boolean isOtherEndpoint(ConsulInstance other, ConsulService service) {
+        return other.service().port() != service.port()
+                && !other.agent().equals(host)
+                && !other.agent().equals(ConsulInstance.ANY_AGENT);
     }
 
     /// Decides on an instance with the same id from the same agent. With another address it is either
@@ -199,7 +202,7 @@ public final class HostAgent {
                         .formatted(other.service().id(), other.address()));
     }
 
-    private static ConsulInstance merge(
+    private ConsulInstance merge(
             @Nullable ConsulInstance current,
             ConsulInstance added,
             List<ConsulCheck> checks,
@@ -207,17 +210,12 @@ public final class HostAgent {
         if (current == null) {
             return added.withChecks(checks);
         }
-        ConsulService next = added.service();
-        ConsulInstance base = replacesChecks ? added : added.withChecks(current.checks());
-        if (next.enablesTagOverride() && current.service().enablesTagOverride()) {
-            base =
-                    new ConsulInstance(
-                            base.agent(),
-                            base.node(),
-                            next.withTags(current.service().tags()),
-                            base.checks(),
-                            List.of());
+        if (isOtherEndpoint(current, added.service())) {
+            throw new CatalogException(
+                    Result.Kind.UNAVAILABLE,
+                    "Another host has just registered this service ID; try again");
         }
+        ConsulInstance base = replacesChecks ? added : added.withChecks(current.checks());
         return base.withChecks(keepingResults(current, checks));
     }
 
@@ -265,13 +263,14 @@ public final class HostAgent {
     }
 
     private CompletableFuture<Boolean> rejectIfElsewhere(Field field, String id) {
-        for (CatalogEntry entry : store.index(namespace).find(field, id)) {
-            if (!entry.instance().agent().isEmpty()) {
-                throw new CatalogException(
-                        Result.Kind.NOT_FOUND,
-                        "ID \"%s\" was registered from %s, not from %s: use /v1/catalog/deregister, or set consul.shared-agent"
-                                .formatted(id, entry.instance().agent(), host));
-            }
+        Optional<CatalogEntry> other =
+                store.index(namespace).stream(field, id, owner -> !owner.agent().isEmpty())
+                        .findFirst();
+        if (other.isPresent()) {
+            throw new CatalogException(
+                    Result.Kind.NOT_FOUND,
+                    "ID \"%s\" was registered from %s, not from %s: use /v1/catalog/deregister, or set consul.shared-agent"
+                            .formatted(id, other.get().instance().agent(), host));
         }
         return CatalogStore.DONE;
     }

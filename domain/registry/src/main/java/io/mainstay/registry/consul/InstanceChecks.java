@@ -72,7 +72,7 @@ final class InstanceChecks {
         }
     }
 
-    private CatalogEntry entry;
+    private volatile CatalogEntry entry;
     private List<CheckState> states = List.of();
     private boolean isContended;
 
@@ -81,6 +81,9 @@ final class InstanceChecks {
 
     /// Whether the last result did not fit the registry's limits with its output.
     boolean omitsOutput;
+
+    /// The revisions of the instance and its node record when they last agreed.
+    List<Long> comparedRevisions = List.of();
 
     InstanceChecks(RegisteredInstance stored, long nowMs) {
         entry = CatalogEntry.declared(stored);
@@ -97,6 +100,7 @@ final class InstanceChecks {
                     != ConsulAttributes.createdRevision(entry.stored())) {
                 states = List.of();
             }
+            omitsOutput = false;
             entry = CatalogEntry.declared(stored);
             track(nowMs);
         }

@@ -9,6 +9,7 @@ import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Finds the Consul instances of one namespace by the names that requests use. It catches up with
 /// the views on demand, and decodes only the instances that have changed. Thread-safe.
@@ -30,9 +33,13 @@ final class NamespaceIndex {
     }
 
     /// Values are kept as hashes, so that the index stays small beside the instances.
-    private record Row(long term, InstanceKey key) {}
+    private record Row(long term, InstanceKey key, Owner owner) {}
+
+    /// Tells apart the instances that share an id, without decoding them.
+    record Owner(String agent, String address, String node) {}
 
     private static final InstanceKey FIRST_KEY = new InstanceKey("", "", "");
+    private static final Owner NO_OWNER = new Owner("", "", "");
 
     private final CatalogBackend backend;
     private final String namespace;
@@ -64,15 +71,28 @@ final class NamespaceIndex {
         return snapshot;
     }
 
-    synchronized List<CatalogEntry> find(Field field, String value) {
+    List<CatalogEntry> find(Field field, String value, Predicate<Owner> filter) {
+        return stream(field, value, filter).toList();
+    }
+
+    /// Decodes the instances as they are consumed.
+    synchronized Stream<CatalogEntry> stream(Field field, String value, Predicate<Owner> filter) {
         wasUsed = true;
         catchUp();
         long term = termOf(field, value);
-        return rows.subSet(new Row(term, FIRST_KEY), new Row(term + 1, FIRST_KEY)).stream()
-                .flatMap(row -> backend.registry().instance(row.key).stream())
+        List<InstanceKey> keys = new ArrayList<>();
+        for (Row row :
+                rows.subSet(
+                        new Row(term, FIRST_KEY, NO_OWNER),
+                        new Row(term + 1, FIRST_KEY, NO_OWNER))) {
+            if (filter.test(row.owner)) {
+                keys.add(row.key);
+            }
+        }
+        return keys.stream()
+                .flatMap(key -> backend.registry().instance(key).stream())
                 .map(CatalogEntry::declared)
-                .filter(entry -> valuesOf(field, entry.instance()).contains(value))
-                .toList();
+                .filter(entry -> valuesOf(field, entry.instance()).contains(value));
     }
 
     /// Returns whether the index was unused since the last call.
@@ -147,11 +167,16 @@ final class NamespaceIndex {
     private static void forEachRow(@Nullable RegisteredInstance stored, Consumer<Row> action) {
         if (stored != null && ConsulAttributes.isConsul(stored)) {
             ConsulInstance instance = ConsulAttributes.declared(stored);
+            Owner owner = new Owner(instance.agent(), instance.address(), instance.node().name());
             for (Field field : Field.values()) {
                 valuesOf(field, instance)
                         .forEach(
                                 value ->
-                                        action.accept(new Row(termOf(field, value), stored.key())));
+                                        action.accept(
+                                                new Row(
+                                                        termOf(field, value),
+                                                        stored.key(),
+                                                        owner)));
             }
         }
     }

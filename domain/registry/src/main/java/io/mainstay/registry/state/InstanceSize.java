@@ -1,6 +1,7 @@
 package io.mainstay.registry.state;
 
 import io.mainstay.common.memory.HeapSize;
+import io.mainstay.registry.api.ConsulAttributes;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -24,6 +25,9 @@ public final class InstanceSize {
     private static final int COMPACT_ENTRY_BYTES = 8;
     private static final int TREE_ENTRY_BYTES = 40;
 
+    /// A Consul instance is also indexed, and decoded for its checks.
+    private static final long CONSUL_ATTRIBUTE_BYTES = 90;
+
     private InstanceSize() {}
 
     public static long ofSettings(ServiceName name, Map<String, String> settings) {
@@ -40,6 +44,9 @@ public final class InstanceSize {
     ///     counted again
     public static long of(RegisteredInstance instance, @Nullable RegisteredInstance neighbour) {
         return INSTANCE_BYTES
+                + (ConsulAttributes.isConsul(instance)
+                        ? CONSUL_ATTRIBUTE_BYTES * instance.attributes().size()
+                        : 0)
                 + ofEntries(instance.labels())
                 + ofEntries(instance.metadata())
                 + ofEntries(instance.attributes())

@@ -3,21 +3,23 @@ package io.mainstay.head.consul.catalog;
 import io.mainstay.head.consul.http.ConsulCall;
 import io.mainstay.head.consul.http.ConsulRouter;
 import io.mainstay.head.consul.wire.ConsulException;
+import io.mainstay.head.consul.wire.KeyedResponse;
 import io.mainstay.head.consul.wire.ResponseFields;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.registry.api.ConsulCheck;
 import io.mainstay.registry.api.ConsulHealth;
 import io.mainstay.registry.api.ConsulNode;
 import io.mainstay.registry.api.ReadScope;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.consul.CatalogEntry;
 import io.mainstay.registry.consul.HostAgent;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The reads below `/v1/agent`, which show the services and checks of the caller's host.
@@ -73,35 +75,35 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
         return new CatalogJson(datacenter, entry);
     }
 
-    private Stream<CatalogJson> servicesOf(HostAgent agent) {
-        return agent.entries().stream()
-                .filter(entry -> !entry.instance().isNodeRecord())
-                .map(this::json);
+    private Stream<CatalogJson> decode(List<RegisteredInstance> instances) {
+        return instances.stream().map(CatalogEntry::effective).map(this::json);
     }
 
     private void services(ConsulCall call, HostAgent agent) {
-        respondByField(
-                call,
-                "ID",
-                servicesOf(agent)
-                        .map(CatalogJson::agentService)
-                        .filter(call.filter(CatalogJson.SAMPLE::agentService)));
+        List<RegisteredInstance> instances = agent.instances();
+        Predicate<ResponseFields> filter = call.filter(CatalogJson.SAMPLE::agentService);
+        call.respond(
+                200,
+                () ->
+                        new KeyedResponse(
+                                "ID",
+                                decode(instances)
+                                        .filter(each -> !each.instance().isNodeRecord())
+                                        .map(CatalogJson::agentService)
+                                        .filter(filter)));
     }
 
     private void checks(ConsulCall call, HostAgent agent) {
-        respondByField(
-                call,
-                "CheckID",
-                agent.entries().stream()
-                        .flatMap(entry -> json(entry).ownChecks(_ -> true))
-                        .filter(call.filter(CatalogJson::sampleCheck)));
-    }
-
-    private static void respondByField(
-            ConsulCall call, String field, Stream<ResponseFields> items) {
-        Map<String, ResponseFields> byField = new TreeMap<>();
-        items.forEach(item -> byField.put(String.valueOf(item.values().get(field)), item));
-        call.respond(byField);
+        List<RegisteredInstance> instances = agent.instances();
+        Predicate<ResponseFields> filter = call.filter(CatalogJson::sampleCheck);
+        call.respond(
+                200,
+                () ->
+                        new KeyedResponse(
+                                "CheckID",
+                                decode(instances)
+                                        .flatMap(each -> each.ownChecks(_ -> true))
+                                        .filter(filter)));
     }
 
     private void service(ConsulCall call, HostAgent agent) {
@@ -129,7 +131,7 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
     private void healthByName(ConsulCall call, HostAgent agent) {
         String name = call.requiredArgument("service name");
         List<CatalogJson> found =
-                servicesOf(agent)
+                decode(agent.instances())
                         .filter(each -> each.instance().service().name().equals(name))
                         .toList();
         respondHealth(call, found, found.stream().map(AgentReadRoutes::health).toList());

@@ -1,10 +1,12 @@
 package io.mainstay.head.consul.catalog;
 
 import io.mainstay.head.consul.http.ConsulCall;
+import io.mainstay.head.consul.wire.KeyedResponse;
 import io.mainstay.head.consul.wire.ResponseFields;
 import io.mainstay.registry.api.ConsulCheck;
 import io.mainstay.registry.api.ConsulHealth;
 import io.mainstay.registry.api.ConsulNode;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.consul.CatalogEntry;
 import io.mainstay.registry.consul.CatalogSnapshot;
 
@@ -69,7 +71,7 @@ record CatalogQuery(
     /// Returns one entry of each node: its record if it has one.
     private Stream<CatalogJson> nodeEntries() {
         Set<String> seen = new HashSet<>();
-        Map<String, CatalogEntry> records =
+        Map<String, RegisteredInstance> records =
                 snapshot.nodeRecords()
                         .collect(
                                 Collectors.toMap(
@@ -78,8 +80,9 @@ record CatalogQuery(
                 .filter(each -> seen.add(nodeKey(each)))
                 .map(
                         each ->
-                                records.get(nodeKey(each)) instanceof CatalogEntry record
-                                        ? new CatalogJson(datacenter, record)
+                                records.get(nodeKey(each)) instanceof RegisteredInstance record
+                                        ? new CatalogJson(
+                                                datacenter, CatalogEntry.effective(record))
                                         : each);
     }
 
@@ -124,9 +127,7 @@ record CatalogQuery(
     }
 
     Object nodeWithServiceMap() {
-        Map<String, ResponseFields> byId = new TreeMap<>();
-        servicesOfNode()
-                .forEach(service -> byId.put(String.valueOf(service.values().get("ID")), service));
+        KeyedResponse byId = new KeyedResponse("ID", servicesOfNode());
         return node().map(node -> new ResponseFields().with("Node", node).with("Services", byId));
     }
 
