@@ -40,6 +40,8 @@ public enum Stall {
     METRICS_HEADERS("rabbitmq-metrics", 500),
     SPRING_CONFIG_HEADERS("spring-config", 500),
     APOLLO_HEADERS("apollo", 500),
+    CONSUL_BODIES("consul", 130),
+    CONSUL_QUERIES("consul", 500),
     GATEWAY_HEADERS("gateway", 500),
     GRPC_FRAMES("grpc", 500),
     NACOS_FRAMES("nacos-grpc", 500),
@@ -78,6 +80,12 @@ public enum Stall {
             case HTTP_BODIES -> incompleteBody("POST /eureka/apps/A");
             case ADMIN_BODIES -> incompleteBody("PUT /api/v1/documents/G/stalled");
             case NACOS_BODIES -> incompleteBody("POST /nacos/v1/cs/configs");
+            case CONSUL_BODIES -> incompleteBody("PUT /v1/txn");
+            case CONSUL_QUERIES ->
+                    ascii(
+                            "GET /v1/kv/stalled?index=999999999 HTTP/1.1\r\nHost: localhost\r\n"
+                                    + "a: b\r\n".repeat(1_000)
+                                    + "\r\n");
             case DTM_BODIES -> incompleteBody("POST /api/dtmsvr/submit");
             case RABBITMQ_BODIES -> incompleteBody("POST /api/definitions");
             case METRICS_HEADERS, SPRING_CONFIG_HEADERS, APOLLO_HEADERS, GATEWAY_HEADERS ->

@@ -12,10 +12,11 @@ import java.util.List;
 /// operations of the system test's loads must continue.
 enum OverloadRow {
     HTTP("http", null, "GATEWAY writes"),
-    EUREKA("eureka", StoreKind.INSTANCES, "(EUREKA|STREAMING|NACOS_NAMING).*"),
+    EUREKA("eureka", StoreKind.INSTANCES, "(EUREKA|STREAMING|NACOS_NAMING|CONSUL_SERVICES).*"),
     GRPC("grpc", null, "STREAMING.*"),
     SPRING_CONFIG("spring-config", null, "SPRING_CONFIG.*"),
     APOLLO("apollo", null, "APOLLO.*"),
+    CONSUL("consul", null, "CONSUL.*"),
     AMQP("amqp", null, "(AMQP|FAN_OUT).*"),
     OPENWIRE("openwire", null, "(JMS|FAN_OUT).*"),
     STOMP("stomp", null, "FAN_OUT.*"),

@@ -1,6 +1,5 @@
 package io.mainstay.kv.service;
 
-import io.mainstay.kv.api.KvEntry;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
@@ -11,6 +10,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 import io.mainstay.kv.api.ConsulOperation;
 import io.mainstay.kv.api.KvCompare;
+import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvProtocol;

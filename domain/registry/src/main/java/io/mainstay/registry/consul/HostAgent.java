@@ -380,7 +380,20 @@ public final class HostAgent {
                                         : afterLookup.get());
     }
 
+    /// A status must take effect even if its output exceeds a limit of the registry.
     private CompletableFuture<Boolean> updateTtl(
+            InstanceKey key, String id, ConsulHealth status, String output) {
+        return writeTtl(key, id, status, output)
+                .exceptionallyCompose(
+                        failure ->
+                                failure.getCause() instanceof CatalogException rejected
+                                                && (rejected.kind() == Result.Kind.LIMIT
+                                                        || rejected.kind() == Result.Kind.INVALID)
+                                        ? writeTtl(key, id, status, "")
+                                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Boolean> writeTtl(
             InstanceKey key, String id, ConsulHealth status, String output) {
         return scheduler
                 .renew(new CheckRenewal(key, List.of(id), status != ConsulHealth.CRITICAL))

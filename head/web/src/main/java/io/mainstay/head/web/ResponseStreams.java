@@ -51,9 +51,14 @@ public final class ResponseStreams {
         if (whole != null) {
             HttpResponses.end(request, Buffer.buffer(whole));
         } else {
-            ((ConnectionBase) request.connection())
-                    .channel().attr(OF_CHANNEL).get().stream(request, encoder);
+            sendLarge(request, encoder);
         }
+    }
+
+    /// Like [#send], for a response that is known to be large.
+    public static void sendLarge(HttpServerRequest request, Consumer<OutputStream> encoder) {
+        ((ConnectionBase) request.connection())
+                .channel().attr(OF_CHANNEL).get().stream(request, encoder);
     }
 
     private void stream(HttpServerRequest request, Consumer<OutputStream> encoder) {

@@ -226,6 +226,11 @@ public final class ConsulCall {
         ResponseStreams.send(request, encoder(json));
     }
 
+    void respondLarge(Supplier<?> json) {
+        startJson(200);
+        ResponseStreams.sendLarge(request, encoder(json));
+    }
+
     void respondEncoded(Buffer json) {
         startJson(200);
         HttpResponses.end(request, json);

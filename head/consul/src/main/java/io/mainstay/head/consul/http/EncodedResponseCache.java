@@ -36,7 +36,7 @@ public final class EncodedResponseCache {
                     key.stream().mapToLong(HeapSize::of).sum() + (json == null ? 0 : json.length));
         }
         if (cached.json == null) {
-            call.respond(200, render.get());
+            call.respondLarge(render.get());
         } else {
             call.respondEncoded(cached.json);
         }
