@@ -10,6 +10,7 @@ import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.api.KvWatch;
 import io.mainstay.kv.view.KvState;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,10 @@ final class KvWatchTable {
     /// Bounds the time of a poll that skips the events of other ranges.
     private static final int MAX_SCANNED_EVENTS = 10_000;
 
+    private static final int MAX_COPIED_EVENTS = 64;
+
+    private record HistoryTail(KvStoreId store, long fromRevision, List<KvEvent> events) {}
+
     private final Supplier<KvState> source;
     private final MemoryPool memory;
 
@@ -42,6 +47,7 @@ final class KvWatchTable {
     private final Map<KvStoreId, KvRangeIndex<Cursor>> drained = new TreeMap<>();
     private KvState state;
     private int count;
+    private @Nullable HistoryTail lastTail;
 
     KvWatchTable(Supplier<KvState> source, MemoryPool memory) {
         this.source = source;
@@ -72,6 +78,7 @@ final class KvWatchTable {
         List<Cursor> woken = new ArrayList<>();
         synchronized (this) {
             KvState before = state;
+            lastTail = null;
             state = source.get();
             if (state.baseRevision() != before.baseRevision()) {
                 drained.keySet().forEach(id -> wake(before.view(id), state.view(id), woken));
@@ -130,6 +137,21 @@ final class KvWatchTable {
         found.clear();
     }
 
+    /// Searches the history once for all the watches that one write has woken.
+    private List<KvEvent> tailOf(KvView current, long fromRevision) {
+        if (lastTail == null
+                || lastTail.fromRevision != fromRevision
+                || !lastTail.store.equals(current.id())) {
+            List<KvEvent> events = current.eventsFrom(fromRevision);
+            lastTail =
+                    new HistoryTail(
+                            current.id(),
+                            fromRevision,
+                            events.size() <= MAX_COPIED_EVENTS ? List.copyOf(events) : events);
+        }
+        return lastTail.events;
+    }
+
     private final class Cursor implements KvWatch {
         private final KvStoreId store;
         private final KvRange range;
@@ -158,19 +180,21 @@ final class KvWatchTable {
         public KvWatch.Batch poll(long maxBytes, long maxRevision) {
             KvView view;
             long from;
+            List<KvEvent> tail;
             synchronized (KvWatchTable.this) {
                 view = state.view(store);
                 from = next;
                 if (isDrained || isClosed) {
                     return new KvWatch.Batch(List.of(), view.revision(), false, 0);
                 }
+                tail = tailOf(view, from);
             }
             if (from < view.historyStart()) {
                 return new KvWatch.Batch(
                         List.of(), from - 1, false, Math.max(1, view.historyStart()));
             }
             List<KvEvent> events = new ArrayList<>();
-            long through = scan(view, from, maxRevision, maxBytes, events);
+            long through = scan(tail, Math.min(view.revision(), maxRevision), maxBytes, events);
             synchronized (KvWatchTable.this) {
                 next = Math.max(from, through + 1);
                 isDrained = !isClosed && through == state.view(store).revision();
@@ -183,11 +207,11 @@ final class KvWatchTable {
 
         /// Collects events, and returns the last revision that it has covered.
         private long scan(
-                KvView view, long from, long maxRevision, long maxBytes, List<KvEvent> events) {
+                List<KvEvent> tail, long maxRevision, long maxBytes, List<KvEvent> events) {
             long bytes = 0;
             long last = 0;
             int scanned = 0;
-            for (KvEvent event : view.eventsFrom(from)) {
+            for (KvEvent event : tail) {
                 if (event.revision() > maxRevision) {
                     return maxRevision;
                 }
@@ -204,7 +228,7 @@ final class KvWatchTable {
                                     + (event.current() == null ? 0 : event.current().usedBytes());
                 }
             }
-            return view.revision();
+            return maxRevision;
         }
 
         @Override

@@ -136,7 +136,9 @@ final class EtcdWatchStream implements EtcdReceiver {
         EtcdWatcher watcher = watchers.get(id);
         if (watcher != null) {
             ready.add(watcher);
-            schedule();
+            if (!isScheduled) {
+                deliver();
+            }
         }
     }
 
