@@ -1,31 +1,32 @@
 package io.mainstay.bench.kv;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.mainstay.bench.transactions.MinimalHttpConnection;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Stores each value in a key, or in the metadata of a service on a node of its own.
 final class ConsulBenchClient implements KvBenchClient {
-    private final HttpClient http = newClient();
-    private final String base;
+    private static final String INDEX_FIELD = "\"ModifyIndex\":";
+
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Queue<MinimalHttpConnection> idle = new ConcurrentLinkedQueue<>();
+    private final int port;
     private final boolean usesServices;
 
     /// Consul skips a write that changes nothing.
     private final AtomicLong writes = new AtomicLong();
 
     ConsulBenchClient(int port, boolean usesServices) {
-        this.base = "http://127.0.0.1:" + port + "/v1/";
+        this.port = port;
         this.usesServices = usesServices;
-    }
-
-    private static HttpClient newClient() {
-        return HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .executor(Runnable::run)
-                .build();
     }
 
     @Override
@@ -34,63 +35,88 @@ final class ConsulBenchClient implements KvBenchClient {
         String name = key.replace('/', '-');
         return usesServices
                 ? send(
-                        http,
-                        "PUT",
-                        "catalog/register",
+                        "PUT /v1/catalog/register",
                         "{\"Node\":\"%s\",\"Address\":\"127.0.0.1\",\"Service\":{\"Service\":\"%s\",\"Meta\":{\"v\":\"%s\"}}}"
                                 .formatted(name, name, unique))
-                : send(http, "PUT", "kv/" + key, unique);
+                : send("PUT /v1/kv/" + key, unique);
     }
 
     @Override
-    public CompletableFuture<Long> get(String key) {
-        return send(http, "GET", readPath(key), "");
+    public CompletableFuture<String> get(String key) {
+        return send(read(key), "");
     }
 
-    private String readPath(String key) {
-        return (usesServices ? "health/service/" + key.replace('/', '-') : "kv/" + key)
+    private String read(String key) {
+        return "GET /v1/"
+                + (usesServices ? "health/service/" + key.replace('/', '-') : "kv/" + key)
                 + "?consistent";
     }
 
     @Override
-    public AutoCloseable watch(String key, int watchers, Runnable onChange) {
-        HttpClient client = newClient();
-        long index = get(key).join();
+    public AutoCloseable watch(String key, int watchers, Runnable onChange) throws IOException {
+        ExecutorService polls = Executors.newVirtualThreadPerTaskExecutor();
+        String first = get(key).join();
         for (int i = 0; i < watchers; i++) {
-            poll(client, key, index, onChange);
+            MinimalHttpConnection connection = connect();
+            var _ =
+                    polls.submit(
+                            () -> {
+                                try (connection) {
+                                    for (String last = first; ; onChange.run()) {
+                                        last =
+                                                call(
+                                                        connection,
+                                                        read(key) + "&index=" + indexIn(last),
+                                                        "");
+                                    }
+                                }
+                            });
         }
-        return client::shutdownNow;
+        return polls::shutdownNow;
     }
 
-    private void poll(HttpClient client, String key, long index, Runnable onChange) {
-        var _ =
-                send(client, "GET", readPath(key) + "&index=" + index, "")
-                        .thenAccept(
-                                next -> {
-                                    poll(client, key, next, onChange);
-                                    onChange.run();
-                                });
+    private static String indexIn(String json) {
+        int start = json.lastIndexOf(INDEX_FIELD) + INDEX_FIELD.length();
+        return json.substring(start, json.indexOf('}', start));
     }
 
-    /// Completes with the response's index.
-    private CompletableFuture<Long> send(
-            HttpClient client, String method, String path, String body) {
-        return client.sendAsync(
-                        HttpRequest.newBuilder(URI.create(base + path))
-                                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                                .build(),
-                        HttpResponse.BodyHandlers.discarding())
-                .thenApply(
-                        response -> {
-                            if (response.statusCode() != 200) {
-                                throw new IllegalStateException(response.toString());
-                            }
-                            return response.headers().firstValueAsLong("X-Consul-Index").orElse(0);
-                        });
+    private MinimalHttpConnection connect() throws IOException {
+        return new MinimalHttpConnection(new Socket("127.0.0.1", port));
+    }
+
+    private CompletableFuture<String> send(String request, String body) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        MinimalHttpConnection connection =
+                                idle.poll() instanceof MinimalHttpConnection open
+                                        ? open
+                                        : connect();
+                        String response = call(connection, request, body);
+                        idle.add(connection);
+                        return response;
+                    } catch (IOException failed) {
+                        throw new UncheckedIOException(failed);
+                    }
+                },
+                threads);
+    }
+
+    private static String call(MinimalHttpConnection connection, String request, String body)
+            throws IOException {
+        connection.send(request + " HTTP/1.1\r\nHost: localhost", body);
+        MinimalHttpConnection.Message response = connection.receive();
+        if (!response.startLine().contains(" 200 ")) {
+            throw new IOException(request + ": " + response);
+        }
+        return response.body();
     }
 
     @Override
-    public void close() {
-        http.shutdownNow();
+    public void close() throws IOException {
+        threads.shutdownNow();
+        for (MinimalHttpConnection connection : idle) {
+            connection.close();
+        }
     }
 }

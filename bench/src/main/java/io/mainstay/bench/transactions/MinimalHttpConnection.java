@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /// The client or server end of an HTTP/1.1 connection whose messages have a `Content-Length`. It is
 /// lightweight, which leaves the CPU to the node.
-final class MinimalHttpConnection implements AutoCloseable {
+public final class MinimalHttpConnection implements AutoCloseable {
 
     private static final String CONTENT_LENGTH = "content-length:";
 
@@ -16,9 +16,9 @@ final class MinimalHttpConnection implements AutoCloseable {
     private final InputStream in;
 
     /// @param startLine the request or status line; empty if the connection was closed
-    record Message(String startLine, String body) {}
+    public record Message(String startLine, String body) {}
 
-    MinimalHttpConnection(Socket socket) throws IOException {
+    public MinimalHttpConnection(Socket socket) throws IOException {
         this.socket = socket;
         this.in = new BufferedInputStream(socket.getInputStream());
         socket.setTcpNoDelay(true);
@@ -26,7 +26,7 @@ final class MinimalHttpConnection implements AutoCloseable {
 
     /// @param head the start line and any headers, without the final line break
     /// @param json the body, in ASCII
-    void send(String head, String json) throws IOException {
+    public void send(String head, String json) throws IOException {
         String message =
                 head
                         + "\r\nContent-Type: application/json\r\nContent-Length: "
@@ -36,7 +36,7 @@ final class MinimalHttpConnection implements AutoCloseable {
         socket.getOutputStream().write(message.getBytes(StandardCharsets.US_ASCII));
     }
 
-    Message receive() throws IOException {
+    public Message receive() throws IOException {
         String startLine = readLine();
         int length = 0;
         for (String header = readLine(); !header.isEmpty(); header = readLine()) {

@@ -1,5 +1,7 @@
 package io.mainstay.it.consul;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -7,6 +9,7 @@ import io.mainstay.testkit.TestNode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Calls Consul's HTTP API on loopback. Single quotes in a body stand for double quotes.
@@ -140,12 +144,15 @@ public record ConsulClient(int port, HttpClient http, List<String> headers, Dura
         Conditions.await(description, Duration.ofMinutes(1), condition);
     }
 
+    static int heldQueries(TestNode node) throws IOException, InterruptedException {
+        Matcher metric =
+                Pattern.compile("(?m)^mainstay_consul_blocking_queries\\S* (\\d+)")
+                        .matcher(TestHttp.get(node.httpUrl() + "/metrics").body());
+        assertThat(metric.find()).isTrue();
+        return Integer.parseInt(metric.group(1));
+    }
+
     static void awaitHeld(TestNode node, int queries) {
-        Pattern metric =
-                Pattern.compile(
-                        "(?m)^mainstay_consul_blocking_queries(\\{.*})? " + queries + "(\\.0)?$");
-        await(
-                queries + " blocking queries",
-                () -> metric.matcher(TestHttp.get(node.httpUrl() + "/metrics").body()).find());
+        await(queries + " blocking queries", () -> heldQueries(node) == queries);
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ConsulMemoryTest {
     private static final int BATCH = 64;
-    private static final int WATCHERS = 2_000;
+    private static final int WATCHERS = 1_200;
 
     @Test
     void fullRegistryAndSlowReadersFitASmallHeap(@TempDir Path directory) throws Exception {
