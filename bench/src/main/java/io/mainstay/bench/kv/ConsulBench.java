@@ -31,7 +31,7 @@ public final class ConsulBench implements Callable<Integer> {
             description = "Register services and read their health, instead of keys")
     private boolean usesServices;
 
-    @Mixin private KvBenchDriver driver = new KvBenchDriver();
+    @Mixin private KvBenchDriver driver = new KvBenchDriver(5_000);
 
     @Override
     public Integer call() throws Exception {

@@ -27,7 +27,7 @@ public final class EtcdBench implements Callable<Integer> {
     @Option(names = "--server-classpath", required = true, hidden = true)
     private String serverClasspath = "";
 
-    @Mixin private KvBenchDriver driver = new KvBenchDriver();
+    @Mixin private KvBenchDriver driver = new KvBenchDriver(15_000);
 
     @Override
     public Integer call() throws Exception {

@@ -34,11 +34,15 @@ final class KvBenchDriver {
             names = "--requests",
             description =
                     "Writes and reads per round, with eight times as many notifications (default: ${DEFAULT-VALUE})")
-    private int requests = 15_000;
+    private int requests;
 
     private final RoundMedians cpu = new RoundMedians();
     private final RoundMedians rates = new RoundMedians();
     private int round;
+
+    KvBenchDriver(int defaultRequests) {
+        requests = defaultRequests;
+    }
 
     /// @param servers Mainstay first, which alone needs all rounds of warm-up
     void run(List<BenchedServer> servers) throws Exception {

@@ -10,11 +10,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.consul.ConsulClient.Reply;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +146,25 @@ class ConsulApiTest {
                     .forEach(id -> consul.put("agent/service/deregister/" + id, ""));
         }
         await("the removal", () -> consul.get("catalog/service/tcp").json().isEmpty());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void httpsCheckVerifiesTheCertificate(@TempDir Path home) throws Exception {
+        TestCertificate tls = TestCertificate.create(home, "EC");
+        try (EmbeddedNode target =
+                EmbeddedNode.start(
+                        home,
+                        ConsulClient.ENABLED,
+                        "tls.certificate=" + tls.certificate(),
+                        "tls.key=" + tls.key())) {
+            for (boolean skips : List.of(true, false)) {
+                consul.register(
+                        "{'Name':'tls','Check':{'HTTP':'https://127.0.0.1:%d/v1/status/leader','Interval':'1h','TLSSkipVerify':%b}}",
+                        target.port("consul"), skips);
+                consul.awaitCheck("tls", skips ? "passing" : "critical", "");
+            }
+        }
     }
 
     @Test

@@ -100,7 +100,7 @@ record CatalogQuery(
         services()
                 .filter(
                         each ->
-                                filter == ConsulCall.NO_FILTER
+                                filter.equals(ConsulCall.NO_FILTER)
                                         || filter.test(each.catalogService()))
                 .map(each -> each.instance().service())
                 .forEach(

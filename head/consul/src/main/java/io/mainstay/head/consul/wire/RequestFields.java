@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -72,14 +71,14 @@ public final class RequestFields {
     }
 
     private static boolean isZero(JsonNode value) {
-        if (value.isObject()) {
-            return value.valueStream().allMatch(RequestFields::isZero);
-        }
-        return value.isArray()
-                ? value.isEmpty()
-                : value.isString()
-                        ? value.stringValue().isEmpty()
-                        : Set.of("null", "false", "0").contains(value.toString());
+        return switch (value.getNodeType()) {
+            case OBJECT -> value.valueStream().allMatch(RequestFields::isZero);
+            case ARRAY -> value.isEmpty();
+            case STRING -> value.stringValue().isEmpty();
+            case NUMBER -> value.isInt() && value.intValue() == 0;
+            case BOOLEAN -> !value.booleanValue();
+            default -> true;
+        };
     }
 
     private static void expect(String name, JsonNode value, boolean isValid, String type) {
