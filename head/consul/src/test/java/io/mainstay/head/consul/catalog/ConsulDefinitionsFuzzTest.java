@@ -80,8 +80,10 @@ class ConsulDefinitionsFuzzTest {
                 .rejectingWith(ConsulException.class)
                 .run(
                         2_000,
-                        input ->
-                                FilterExpression.parse(new String(input, UTF_8), sample)
-                                        .test(sample));
+                        input -> {
+                            var _ =
+                                    FilterExpression.parse(new String(input, UTF_8), sample)
+                                            .test(sample);
+                        });
     }
 }
