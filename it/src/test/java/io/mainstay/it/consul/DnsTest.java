@@ -171,6 +171,7 @@ class DnsTest {
     }
 
     @Test
+    @SuppressWarnings("BanJNDI") // Reads only DNS records, from the test's own node.
     void largeResponseIsTruncatedOverUdpAndCompleteOverTcp() throws Exception {
         for (int i = 0; i < 100; i++) {
             consul.register("{'Name':'many','ID':'m%d','Address':'10.4.0.%d','Port':80}", i, i);

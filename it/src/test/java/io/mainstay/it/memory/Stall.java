@@ -42,6 +42,7 @@ public enum Stall {
     APOLLO_HEADERS("apollo", 500),
     CONSUL_BODIES("consul", 130),
     CONSUL_QUERIES("consul", 500),
+    DNS_QUERIES("dns", 100),
     GATEWAY_HEADERS("gateway", 500),
     GRPC_FRAMES("grpc", 500),
     NACOS_FRAMES("nacos-grpc", 500),
@@ -86,6 +87,9 @@ public enum Stall {
                             "GET /v1/kv/stalled?index=999999999 HTTP/1.1\r\nHost: localhost\r\n"
                                     + "a: b\r\n".repeat(1_000)
                                     + "\r\n");
+            // Queries for the SOA record.
+            case DNS_QUERIES ->
+                    ascii("\0\30\0\7\0\0\0\1\0\0\0\0\0\0\6consul\0\0\6\0\1".repeat(2_000));
             case DTM_BODIES -> incompleteBody("POST /api/dtmsvr/submit");
             case RABBITMQ_BODIES -> incompleteBody("POST /api/definitions");
             case METRICS_HEADERS, SPRING_CONFIG_HEADERS, APOLLO_HEADERS, GATEWAY_HEADERS ->

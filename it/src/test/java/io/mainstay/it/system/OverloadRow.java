@@ -17,6 +17,7 @@ enum OverloadRow {
     SPRING_CONFIG("spring-config", null, "SPRING_CONFIG.*"),
     APOLLO("apollo", null, "APOLLO.*"),
     CONSUL("consul", null, "CONSUL.*"),
+    DNS("dns", null, ""),
     AMQP("amqp", null, "(AMQP|FAN_OUT).*"),
     OPENWIRE("openwire", null, "(JMS|FAN_OUT).*"),
     STOMP("stomp", null, "FAN_OUT.*"),

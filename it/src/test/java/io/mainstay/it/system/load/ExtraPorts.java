@@ -27,6 +27,8 @@ public record ExtraPorts(int springConfig, int apollo, int gateway) {
                 "spring-config.enabled=true",
                 "spring-config.port=" + springConfig,
                 "consul.enabled=true",
+                "dns.enabled=true",
+                "dns.namespaces=default",
                 "apollo.enabled=true",
                 "apollo.port=" + apollo,
                 "apollo.advertised-urls="
