@@ -46,8 +46,11 @@ record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports
             List.of(
                     "amqp",
                     "apollo",
+                    "consul",
+                    "dns",
                     "dtm",
                     "dtm-grpc",
+                    "etcd",
                     "eureka",
                     "grpc",
                     "http",
@@ -123,6 +126,8 @@ record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports
         environment.put("MAINSTAY_GATEWAY_PORT", Integer.toString(gatewayPort));
         environment.put("MAINSTAY_SPRING_CONFIG_ENABLED", "true");
         environment.put("MAINSTAY_APOLLO_ENABLED", "true");
+        environment.put("MAINSTAY_CONSUL_ENABLED", "true");
+        environment.put("MAINSTAY_ETCD_ENABLED", "true");
         environment.put("MAINSTAY_ROCKETMQ_GRPC_ENABLED", "true");
         environment.put("MAINSTAY_JOURNAL_SEGMENT_BYTES", "16MiB");
     }
