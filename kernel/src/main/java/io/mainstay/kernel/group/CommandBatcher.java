@@ -49,6 +49,7 @@ public final class CommandBatcher<R> {
         private final List<Consumer<R>> done = new ArrayList<>();
         private final List<Chain> chains = new ArrayList<>();
         private final Proposal proposal;
+        private final int term;
         private int bytes;
 
         /// The commands and bytes already reported to the group commit.
@@ -56,9 +57,11 @@ public final class CommandBatcher<R> {
 
         private int reportedBytes;
 
-        Batch(Mode mode, Function<Batch<R>, Proposal> proposal) {
+        Batch(Mode mode, int term, Function<Batch<R>, Proposal> proposal) {
             this.mode = mode;
             this.proposal = proposal.apply(this);
+            this.term = term;
+            this.proposal.onlyInTerm(term);
         }
     }
 
@@ -256,6 +259,7 @@ public final class CommandBatcher<R> {
             batch =
                     new Batch<>(
                             mode,
+                            requiredTerm(mode),
                             owner ->
                                     Proposal.large(
                                             outcome -> onComplete(owner, outcome),
@@ -322,8 +326,14 @@ public final class CommandBatcher<R> {
         }
         synchronized (waiting) {
             Batch<R> last = waiting.peekLast();
-            boolean fits = last != null && last.mode == mode && last.proposal.fits(bytes);
-            Batch<R> open = fits ? last : new Batch<>(mode, batch -> newProposal(batch, bytes));
+            int term = requiredTerm(mode);
+            boolean fits =
+                    last != null
+                            && last.mode == mode
+                            && last.term == term
+                            && last.proposal.fits(bytes);
+            Batch<R> open =
+                    fits ? last : new Batch<>(mode, term, batch -> newProposal(batch, bytes));
             writer.accept(open.proposal.addInPlace(machine, level, bytes));
             open.done.add(done);
             open.bytes += bytes;
@@ -335,6 +345,12 @@ public final class CommandBatcher<R> {
             }
         }
         drain();
+    }
+
+    /// Binds a leader's decision to its term: while it is queued, another node may lead and make it
+    /// stale. Returns -1 for a client's command.
+    private int requiredTerm(Mode mode) {
+        return mode == Mode.PROPOSE || mode == Mode.PROPOSE_FREEING ? group.term() : -1;
     }
 
     private Proposal newProposal(Batch<R> batch, int firstBytes) {

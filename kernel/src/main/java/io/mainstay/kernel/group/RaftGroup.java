@@ -126,6 +126,11 @@ public interface RaftGroup {
         return false;
     }
 
+    /// Returns the latest term that this replica knows, or -1.
+    default int term() {
+        return -1;
+    }
+
     /// Returns the term of the last entry in the local log.
     default int lastEntryTerm() {
         return 0;

@@ -25,6 +25,7 @@ class CommandBatcherTest {
     /// A raft group whose proposals the test completes by hand.
     private static final class FakeGroup implements RaftGroup {
         private final Deque<Proposal> inFlight = new ArrayDeque<>();
+        private int term = 1;
 
         private final LargeCommands large =
                 new LargeCommands(LargeCommands.CHUNK_BYTES, MemoryPool.withLimit(3 << 20));
@@ -32,6 +33,11 @@ class CommandBatcherTest {
         @Override
         public LargeCommands largeCommands() {
             return large;
+        }
+
+        @Override
+        public int term() {
+            return term;
         }
 
         private void completeNext() {
@@ -250,5 +256,20 @@ class CommandBatcherTest {
         assertThat(commands.getInt()).isEqualTo(3);
         assertThat(commands.getShort()).isEqualTo((short) (MachineId.PROBE.number() << 8 | 1));
         assertThat(commands).isEqualTo(ByteBuffer.wrap(new byte[] {7, 8, 9}));
+    }
+
+    @Test
+    void queuedDecisionOfALeaderIsBoundToItsTerm() {
+        CommandBatcher<String> batcher =
+                new CommandBatcher<>(group, MachineId.PROBE, 1 << 20, new FailureMessages());
+        add(batcher, "in flight");
+        add(batcher, "stale");
+        group.term = 3;
+        add(batcher, "current");
+
+        group.completeNext();
+        assertThat(group.inFlight.element().isAllowedInTerm(3)).isFalse();
+        group.completeNext();
+        assertThat(group.inFlight.element().isAllowedInTerm(3)).isTrue();
     }
 }
