@@ -138,10 +138,10 @@ final class ImportEtcdCommand extends KvImportCommand {
     }
 
     private @Nullable Object call(JsonServer source, String path, Object request) {
-        JsonServer.Response response = source.send("POST", path, request);
+        JsonServer.Response response = post(source, path, request);
         if (response.status() == 401 && user != null) {
             logIn(source);
-            response = source.send("POST", path, request);
+            response = post(source, path, request);
         }
         if (response.status() == 404) {
             throw new CliException(
@@ -155,13 +155,23 @@ final class ImportEtcdCommand extends KvImportCommand {
         return json(response);
     }
 
+    private static JsonServer.Response post(JsonServer source, String path, Object request) {
+        JsonServer.Response response = source.send("POST", path, request);
+        if (response.status() == 400 && response.body().startsWith("CommonName of client")) {
+            throw new CliException(
+                    ExitCode.AUTH,
+                    "etcd's JSON gateway rejects a client certificate with a common name: use one without a CN, and log in with --etcd-user");
+        }
+        return response;
+    }
+
     private void logIn(JsonServer source) {
         if (user != null) {
             source.setHeader("Authorization", null);
             Object response =
                     json(
-                            source.send(
-                                    "POST",
+                            post(
+                                    source,
                                     "/v3/auth/authenticate",
                                     Map.of(
                                             "name",

@@ -100,7 +100,13 @@ final class JsonServer {
                     e instanceof SocketTimeoutException
                             ? ExitCode.TIMEOUT
                             : ExitCode.CANNOT_CONNECT,
-                    "request to " + base + " failed: " + e,
+                    "request to "
+                            + base
+                            + " failed: "
+                            + e
+                            + (base.startsWith("https:")
+                                    ? "\ncheck --source-ca, and --source-keystore if the source requires a client certificate"
+                                    : ""),
                     e);
         }
     }

@@ -2,6 +2,10 @@ package io.mainstay.it.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
+
 import io.mainstay.cli.ExitCode;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
@@ -14,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +79,25 @@ class EtcdImportTest {
                     .doesNotHaveDuplicates()
                     .hasSize(TestScale.of(1_100, 21_000, 21_000));
             assertVerbs(node, target);
+        }
+    }
+
+    @Test
+    void rejectedCommonNameIsAnAuthenticationError() throws Exception {
+        HttpServer gateway =
+                HttpServer.create(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        0,
+                        "/",
+                        HttpHandlers.of(
+                                400,
+                                new Headers(),
+                                "CommonName of client sending a request against gateway"));
+        gateway.start();
+        try (TestNode node = EmbeddedNode.start(directory)) {
+            kv(node, ExitCode.AUTH, "import-etcd 127.0.0.1:" + gateway.getAddress().getPort());
+        } finally {
+            gateway.stop(0);
         }
     }
 
