@@ -159,6 +159,30 @@ class EtcdClientsTest {
     }
 
     @Test
+    void cancelledRetryLeavesTheQueue() throws Exception {
+        client.getLockClient().lock(bytes("retry"), grant()).get();
+        long lease = grant();
+        String key = "retry/" + Long.toHexString(lease);
+        // The key of an earlier call, whose node has failed.
+        json.ok("kv/put", "{'key':<%s>,'lease':%d}", key, lease);
+        var retry = json.callAsync("lock/lock", "{'name':<retry>,'lease':" + lease + "}");
+        Conditions.await("the retry", TIMEOUT, () -> json.get(key).get("version").asInt() == 2);
+        retry.cancel(true);
+        awaitKeys("retry", 1);
+    }
+
+    @Test
+    void progressIsNotReportedBeforeTheStartOfAWatch() throws Exception {
+        try (var watch =
+                json.stream(
+                        "watch",
+                        "{'create_request':{'key':<a>,'start_revision':999999}}{'progress_request':{}}{'cancel_request':{}}")) {
+            watch.next();
+            assertThat(watch.next().has("canceled")).isTrue();
+        }
+    }
+
+    @Test
     void observerSeesEachLeaderAndProclamation() throws Exception {
         var elections = client.getElectionClient();
         var first = elections.campaign(bytes("vote"), grant(), bytes("a")).get().getLeader();

@@ -28,7 +28,8 @@ import java.util.function.ObjLongConsumer;
 ///
 /// A call that ends without winning deletes the key that it has created, unless the key was written
 /// since. A retry with the same lease writes it, so the late cleanup of an abandoned call cannot
-/// release the lock that the retry has won.
+/// release the lock that the retry has won. A retry deletes the key only while it has a
+/// predecessor, since the earlier call may hold the lock otherwise.
 final class EtcdContender {
 
     /// The lease of a request that names none.
@@ -43,6 +44,7 @@ final class EtcdContender {
     private final ObjLongConsumer<KvEntry> onWon;
     private final List<KvWatch> watches = new ArrayList<>();
     private long createRevision;
+    private long modRevision;
     private boolean hasWon;
 
     private EtcdContender(
@@ -85,7 +87,9 @@ final class EtcdContender {
 
     private void onEnqueued(Result<KvOutcome> result) {
         if (result instanceof Result.Applied<KvOutcome>(KvOutcome outcome)) {
-            createRevision = Objects.requireNonNull(outcome.view().get(key)).createRevision();
+            KvEntry own = Objects.requireNonNull(outcome.view().get(key));
+            createRevision = own.createRevision();
+            modRevision = own.modRevision();
             call.onEnd(this::leave);
         }
         call.execute(() -> check(EtcdErrors.valueOf(result).view()));
@@ -96,10 +100,7 @@ final class EtcdContender {
         if (own == null || own.createRevision() != createRevision) {
             throw EXPIRED.asRuntimeException();
         }
-        Optional<KvEntry> predecessor =
-                view.range(queue).stream()
-                        .filter(other -> other.createRevision() < createRevision)
-                        .max(Comparator.comparingLong(KvEntry::createRevision));
+        Optional<KvEntry> predecessor = predecessorIn(view);
         if (predecessor.isEmpty()) {
             hasWon = true;
             onWon.accept(own, view.revision());
@@ -138,21 +139,33 @@ final class EtcdContender {
         watches.clear();
     }
 
+    private Optional<KvEntry> predecessorIn(KvView view) {
+        return view.range(queue).stream()
+                .filter(other -> other.createRevision() < createRevision)
+                .max(Comparator.comparingLong(KvEntry::createRevision));
+    }
+
     private void leave() {
         closeWatches();
-        if (!hasWon) {
-            // If this fails, the key goes with its lease.
-            call.store()
-                    .execute(
-                            new KvOperation.Txn(
-                                    List.of(
-                                            KvCompare.equal(
-                                                    key,
-                                                    KvCompare.Field.MOD_REVISION,
-                                                    createRevision)),
-                                    List.of(new KvOperation.Delete(KvRange.of(key))),
-                                    List.of()),
-                            _ -> {});
+        if (hasWon) {
+            return;
         }
+        KvOperation delete = new KvOperation.Delete(KvRange.of(key));
+        if (modRevision != createRevision) {
+            var isOldest =
+                    new KvCompare(
+                            queue,
+                            KvCompare.Field.CREATE_REVISION,
+                            KvCompare.Relation.GREATER,
+                            createRevision - 1,
+                            new byte[0]);
+            delete = new KvOperation.Txn(List.of(isOldest), List.of(), List.of(delete));
+        }
+        KvCompare isUnchanged = KvCompare.equal(key, KvCompare.Field.MOD_REVISION, modRevision);
+        // If this fails, the key goes with its lease.
+        call.store()
+                .execute(
+                        new KvOperation.Txn(List.of(isUnchanged), List.of(delete), List.of()),
+                        _ -> {});
     }
 }

@@ -22,7 +22,8 @@ import java.util.SequencedSet;
 /// output, and serves them in turns.
 ///
 /// A client resumes all its watches from the revision in the response to a progress request. That
-/// response therefore follows all events up to its revision, and precedes all later ones.
+/// response therefore follows all events up to its revision, and precedes all later ones. It is
+/// omitted while this node is behind the start of a watch, as it may be after a failover.
 final class EtcdWatchStream implements EtcdReceiver {
 
     private static final long NO_WATCH = -1;
@@ -183,10 +184,12 @@ final class EtcdWatchStream implements EtcdReceiver {
             poll(ready.removeFirst());
         }
         if (progressTarget != NO_TARGET) {
-            call.send(
-                    WatchResponse.newBuilder()
-                            .setHeader(call.header(progressTarget))
-                            .setWatchId(NO_WATCH));
+            if (watchers.values().stream().allMatch(one -> one.canResumeAfter(progressTarget))) {
+                call.send(
+                        WatchResponse.newBuilder()
+                                .setHeader(call.header(progressTarget))
+                                .setWatchId(NO_WATCH));
+            }
             progressTarget = NO_TARGET;
             ready.addAll(watchers.values());
             schedule();

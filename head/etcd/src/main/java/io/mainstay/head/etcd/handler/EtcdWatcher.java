@@ -45,6 +45,11 @@ final class EtcdWatcher {
         return isProgressDue;
     }
 
+    /// Whether a client that resumes after this revision gets no event from before its start.
+    boolean canResumeAfter(long revision) {
+        return revision + 1 >= startRevision;
+    }
+
     private boolean accepts(KvEvent event) {
         return !(event.current() == null ? skipsDeletes : skipsPuts);
     }
@@ -82,7 +87,7 @@ final class EtcdWatcher {
             }
         }
         isQuiet &= bytes == 0;
-        if (bytes > 0 || (isProgressDue && batch.revision() >= startRevision - 1)) {
+        if (bytes > 0 || (isProgressDue && canResumeAfter(batch.revision()))) {
             isProgressDue = false;
             call.send(response);
         }
