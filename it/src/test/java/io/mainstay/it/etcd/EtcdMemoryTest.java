@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
@@ -34,8 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /// A full store and clients that do not read, on a heap of 256 MiB.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -151,6 +156,61 @@ class EtcdMemoryTest {
         client.ok("kv/deleterange", "{'key':<a>,'range_end':<z>}");
         client.put("again", VALUE);
         assertThat(EtcdPrograms.etcdctl(client.url(), "alarm list")).isEmpty();
+    }
+
+    @Test
+    void deleteIsRejectedIfItsKeysCannotBeReturned() throws Exception {
+        for (int i = 0; i < 30; i++) {
+            client.put("k" + i, VALUE);
+        }
+        assertThat(
+                        client.call("kv/deleterange", "{'key':<k>,'range_end':<l>,'prev_kv':true}")
+                                .get("status")
+                                .asInt())
+                .isEqualTo(429);
+        assertThat(client.get("k0").isMissingNode()).isFalse();
+    }
+
+    @Test
+    void writesWithResponsesLargerThanTheHeapAreAllAnswered() throws Exception {
+        client.put("hot", VALUE);
+        var txn =
+                TxnRequest.newBuilder()
+                        .addSuccess(
+                                RequestOp.newBuilder()
+                                        .setRequestPut(
+                                                PutRequest.newBuilder()
+                                                        .setKey(HOT)
+                                                        .setIgnoreValue(true)));
+        for (int i = 0; i < 8; i++) {
+            txn.addSuccess(
+                    RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(HOT)));
+        }
+        AtomicInteger responses = new AtomicInteger();
+        for (int i = 0; i < 100; i++) {
+            send(connect(), KVGrpc.getTxnMethod(), txn.build(), 1, responses::incrementAndGet);
+        }
+        Conditions.await("the responses", TIMEOUT, () -> responses.get() == 100);
+    }
+
+    @Test
+    void transactionThatScansTooManyKeysIsRejected() throws Exception {
+        for (int i = 0; i < 10_000; i += 100) {
+            client.ok(
+                    "kv/txn",
+                    "{'success':%s}",
+                    IntStream.range(i, i + 100)
+                            .mapToObj("{'request_put':{'key':<k%d>}}"::formatted)
+                            .toList());
+        }
+        String sorted =
+                "{'request_range':{'key':<k>,'range_end':<l>,'sort_target':'MOD','limit':1}}";
+        client.ok("kv/txn", "{'success':%s}", Collections.nCopies(100, sorted));
+        assertThat(
+                        client.call("kv/txn", "{'success':%s}", Collections.nCopies(128, sorted))
+                                .get("status")
+                                .asInt())
+                .isEqualTo(429);
     }
 
     @Test

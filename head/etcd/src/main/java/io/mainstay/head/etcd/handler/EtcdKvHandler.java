@@ -13,8 +13,10 @@ import io.mainstay.head.etcd.wire.RequestOp;
 import io.mainstay.head.etcd.wire.ResponseOp;
 import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvOutcome;
 import io.mainstay.kv.api.KvView;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -60,25 +62,77 @@ record EtcdKvHandler(int maxOperations) {
         KvOperation operation = EtcdOperationDecoder.decode(request, maxOperations);
         if (!operation.isReadOnly()) {
             call.authorize(Action.WRITE);
-            call.store()
-                    .execute(
-                            operation,
-                            call.then(
-                                    outcome ->
-                                            call.respond(
-                                                    unwrap.apply(
-                                                            new EtcdOutcomeEncoder(false)
-                                                                    .encode(
-                                                                            request,
-                                                                            outcome,
-                                                                            call.header(
-                                                                                    outcome.view()
-                                                                                            .revision()))))));
+            if (returnsManyKeys(request)) {
+                call.store()
+                        .read(
+                                call.then(
+                                        _ ->
+                                                writeIfResponseFits(
+                                                        call, request, operation, unwrap)));
+            } else {
+                write(call, request, operation, unwrap);
+            }
         } else if (isSerializable(request)) {
             read(call, request, operation, unwrap);
         } else {
             call.store().read(call.then(_ -> read(call, request, operation, unwrap)));
         }
+    }
+
+    /// Tries a write on the local view first, so that no keys are deleted that cannot be returned.
+    private static void writeIfResponseFits(
+            EtcdCall call,
+            RequestOp request,
+            KvOperation operation,
+            Function<ResponseOp.Builder, Message.Builder> unwrap) {
+        KvOutcome trial =
+                EtcdErrors.valueOf(call.store().evaluate(call.store().localView(), operation));
+        var encoder = new EtcdOutcomeEncoder("nothing was written; use smaller ranges");
+        encoder.encode(request, trial, call.header());
+        Runnable write = () -> write(call, request, operation, unwrap);
+        if (call.admit(encoder.bytes(), write)) {
+            write.run();
+        }
+    }
+
+    private static void write(
+            EtcdCall call,
+            RequestOp request,
+            KvOperation operation,
+            Function<ResponseOp.Builder, Message.Builder> unwrap) {
+        Consumer<KvOutcome> onApplied =
+                outcome -> {
+                    var encoder =
+                            new EtcdOutcomeEncoder(
+                                    "the write was applied, but its keys cannot be returned");
+                    ResponseOp.Builder response =
+                            encoder.encode(
+                                    request, outcome, call.header(outcome.view().revision()));
+                    Runnable respond = () -> call.respond(unwrap.apply(response));
+                    if (call.admit(encoder.bytes(), respond)) {
+                        respond.run();
+                    }
+                };
+        call.store().execute(operation, call.then(onApplied));
+    }
+
+    private static boolean returnsManyKeys(RequestOp request) {
+        RangeRequest range = request.getRequestRange();
+        DeleteRangeRequest delete = request.getRequestDeleteRange();
+        return switch (request.getRequestCase()) {
+            case REQUEST_RANGE ->
+                    !range.getRangeEnd().isEmpty()
+                            && !range.getCountOnly()
+                            && range.getLimit() != 1;
+            case REQUEST_DELETE_RANGE -> delete.getPrevKv() && !delete.getRangeEnd().isEmpty();
+            case REQUEST_TXN ->
+                    stepsOf(request.getRequestTxn()).anyMatch(EtcdKvHandler::returnsManyKeys);
+            case REQUEST_PUT, REQUEST_NOT_SET -> false;
+        };
+    }
+
+    private static Stream<RequestOp> stepsOf(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
     }
 
     private static void read(
@@ -87,7 +141,8 @@ record EtcdKvHandler(int maxOperations) {
             KvOperation operation,
             Function<ResponseOp.Builder, Message.Builder> unwrap) {
         KvView view = call.store().localView();
-        EtcdOutcomeEncoder encoder = new EtcdOutcomeEncoder(true);
+        EtcdOutcomeEncoder encoder =
+                new EtcdOutcomeEncoder("read the range in pages, with a limit");
         ResponseOp.Builder response =
                 encoder.encode(
                         request,
@@ -105,7 +160,6 @@ record EtcdKvHandler(int maxOperations) {
         }
         TxnRequest txn = request.getRequestTxn();
         return txn.getSuccessCount() + txn.getFailureCount() > 0
-                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                        .allMatch(step -> step.getRequestRange().getSerializable());
+                && stepsOf(txn).allMatch(step -> step.getRequestRange().getSerializable());
     }
 }

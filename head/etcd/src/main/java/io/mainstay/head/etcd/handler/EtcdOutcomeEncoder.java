@@ -1,5 +1,6 @@
 package io.mainstay.head.etcd.handler;
 
+import io.grpc.Status;
 import io.mainstay.head.etcd.wire.DeleteRangeRequest;
 import io.mainstay.head.etcd.wire.DeleteRangeResponse;
 import io.mainstay.head.etcd.wire.KeyValue;
@@ -14,7 +15,9 @@ import io.mainstay.head.etcd.wire.TxnRequest;
 import io.mainstay.head.etcd.wire.TxnResponse;
 import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.api.KvView;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -24,14 +27,17 @@ import java.util.List;
 /// shares the keys and values of the store.
 final class EtcdOutcomeEncoder {
 
+    /// A transaction may sort, filter or rewind this many keys more than one range can, which bounds
+    /// its time on the event loop.
+    private static final int MAX_EXTRA_SCANNED_KEYS = 1_000_000;
+
     private final String advice;
     private long bytes;
+    private long scannedKeys;
 
-    EtcdOutcomeEncoder(boolean isReadOnly) {
-        advice =
-                isReadOnly
-                        ? "read the range in pages, with a limit"
-                        : "the write was applied, but its keys cannot be returned";
+    /// @param advice ends the error message if a limit is exceeded
+    EtcdOutcomeEncoder(String advice) {
+        this.advice = advice;
     }
 
     /// Returns the estimated size of what was encoded.
@@ -100,6 +106,10 @@ final class EtcdOutcomeEncoder {
     }
 
     private RangeResponse.Builder range(RangeRequest request, KvOutcome outcome) {
+        KvView view = outcome.view();
+        if (request.getRevision() > 0) {
+            countScanned(view, view.eventsFrom(request.getRevision() + 1).size());
+        }
         List<KvEntry> all =
                 outcome.view()
                         .rangeAt(
@@ -109,22 +119,42 @@ final class EtcdOutcomeEncoder {
         if (request.getCountOnly()) {
             return response;
         }
+        if (request.getSortTarget() != RangeRequest.SortTarget.KEY) {
+            countScanned(view, all.size());
+        }
         for (KvEntry entry : sorted(all, request)) {
-            if (isWithin(
-                            entry.modRevision(),
-                            request.getMinModRevision(),
-                            request.getMaxModRevision())
-                    && isWithin(
-                            entry.createRevision(),
-                            request.getMinCreateRevision(),
-                            request.getMaxCreateRevision())) {
-                if (request.getLimit() > 0 && response.getKvsCount() == request.getLimit()) {
-                    return response.setMore(true);
-                }
+            if (!matches(entry, request)) {
+                countScanned(view, 1);
+            } else if (request.getLimit() > 0 && response.getKvsCount() == request.getLimit()) {
+                return response.setMore(true);
+            } else {
                 response.addKvs(entry(entry, request.getKeysOnly()));
             }
         }
         return response;
+    }
+
+    private void countScanned(KvView view, int keys) {
+        scannedKeys += keys;
+        long max = view.entries().size() + 2L * view.history().size() + MAX_EXTRA_SCANNED_KEYS;
+        if (scannedKeys > max) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "The ranges of the transaction scan more than %d keys: %s"
+                                    .formatted(max, advice))
+                    .asRuntimeException();
+        }
+    }
+
+    private static boolean matches(KvEntry entry, RangeRequest request) {
+        return isWithin(
+                        entry.modRevision(),
+                        request.getMinModRevision(),
+                        request.getMaxModRevision())
+                && isWithin(
+                        entry.createRevision(),
+                        request.getMinCreateRevision(),
+                        request.getMaxCreateRevision());
     }
 
     private static boolean isWithin(long revision, long min, long max) {
@@ -144,6 +174,29 @@ final class EtcdOutcomeEncoder {
         if (order == null) {
             return isDescending ? byKey.reversed() : byKey;
         }
-        return byKey.stream().sorted(isDescending ? order.reversed() : order).toList();
+        return firstMatches(byKey, request, isDescending ? order.reversed() : order);
+    }
+
+    /// Returns the first matches in this order, and at least one beyond the limit if there is one. The
+    /// sort is stable, so ties stay in the order of their keys.
+    private static List<KvEntry> firstMatches(
+            List<KvEntry> byKey, RangeRequest request, Comparator<KvEntry> order) {
+        int needed =
+                1
+                        + (request.getLimit() > 0
+                                ? Math.clamp(request.getLimit(), 0, byKey.size())
+                                : byKey.size());
+        List<KvEntry> first = new ArrayList<>();
+        for (KvEntry entry : byKey) {
+            if (matches(entry, request)) {
+                first.add(entry);
+            }
+            if (first.size() == 2 * needed) {
+                first.sort(order);
+                first.subList(needed, first.size()).clear();
+            }
+        }
+        first.sort(order);
+        return first;
     }
 }

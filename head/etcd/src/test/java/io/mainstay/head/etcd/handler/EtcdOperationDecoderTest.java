@@ -62,7 +62,7 @@ class EtcdOperationDecoderTest {
                                             new KvChange.Execute(
                                                     EtcdOperationDecoder.decode(request, 128)));
                             Object outcome = EtcdErrors.valueOf(machine.apply(0, 0, write).reply());
-                            new EtcdOutcomeEncoder(false)
+                            new EtcdOutcomeEncoder("")
                                     .encode(
                                             request,
                                             (KvOutcome) outcome,
