@@ -41,8 +41,12 @@ spec:
   ports:
     - {name: amqp, port: 5672, targetPort: amqp}
     - {name: apollo, port: 8080, targetPort: apollo}
+    - {name: consul, port: 8500, targetPort: consul}
+    - {name: dns, port: 8600, targetPort: dns}
+    - {name: dns-udp, port: 8600, targetPort: dns-udp, protocol: UDP}
     - {name: dtm, port: 36789, targetPort: dtm}
     - {name: dtm-grpc, port: 36790, targetPort: dtm-grpc}
+    - {name: etcd, port: 2379, targetPort: etcd}
     - {name: eureka, port: 8761, targetPort: eureka}
     - {name: gateway, port: 8000, targetPort: gateway}
     - {name: grpc, port: 8701, targetPort: grpc}
@@ -135,8 +139,12 @@ spec:
           ports:
             - {name: amqp, containerPort: 5672}
             - {name: apollo, containerPort: 8080}
+            - {name: consul, containerPort: 8500}
+            - {name: dns, containerPort: 8600}
+            - {name: dns-udp, containerPort: 8600, protocol: UDP}
             - {name: dtm, containerPort: 36789}
             - {name: dtm-grpc, containerPort: 36790}
+            - {name: etcd, containerPort: 2379}
             - {name: eureka, containerPort: 8761}
             - {name: gateway, containerPort: 8000}
             - {name: grpc, containerPort: 8701}
