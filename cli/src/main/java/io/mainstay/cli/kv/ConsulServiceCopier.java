@@ -84,7 +84,7 @@ record ConsulServiceCopier(
                                     check ->
                                             select(
                                                     check,
-                                                    "CheckID Name Status Notes Output ServiceID"))
+                                                    "CheckID Name Status Notes Output ServiceID Type Definition"))
                             .toList());
             return put("/v1/catalog/register", node, null);
         }

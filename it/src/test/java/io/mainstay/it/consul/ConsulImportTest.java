@@ -43,6 +43,8 @@ class ConsulImportTest {
                     .containsExactly("a");
             assertThat(target.get("health/service/db").each("/Checks/0/Status"))
                     .containsExactly("warning");
+            assertThat(target.get("health/checks/db").json().at("/0/Definition"))
+                    .isEqualTo(source.get("health/checks/db").json().at("/0/Definition"));
             assertThat(target.passing("checked")).isEmpty();
             target.put("agent/service/deregister/static", "");
             assertThat(target.passing("static")).isEmpty();
@@ -61,6 +63,6 @@ class ConsulImportTest {
         source.register("{'Name':'checked','Check':{'TTL':'1h','Status':'passing'}}");
         source.put(
                 "catalog/register",
-                "{'Node':'rds','Address':'db.example.test','Service':{'Service':'db','Port':5432},'Check':{'Name':'c','ServiceID':'db','Status':'warning'}}");
+                "{'Node':'rds','Address':'db.example.test','Service':{'Service':'db','Port':5432},'Check':{'Name':'c','ServiceID':'db','Status':'warning','Definition':{'TCP':'db.example.test:5432','Interval':'10s'}}}");
     }
 }
