@@ -38,7 +38,8 @@ public record CatalogSnapshot(
             Collection<ServiceInstancesView> services, long watermark, long previousIndex) {
         long hash = HASH_MASK;
         for (ServiceInstancesView view : services) {
-            hash = mix(mix(hash + view.service().hashCode()) + view.revision());
+            // With an odd factor, a change of one service collides only after 2^24 revisions.
+            hash += (mix(view.service().hashCode()) | 1) * view.revision();
         }
         long high = Math.max(watermark, (previousIndex >>> HASH_BITS) + 1);
         return new CatalogSnapshot(high << HASH_BITS | (hash & HASH_MASK), true, services);
@@ -55,6 +56,14 @@ public record CatalogSnapshot(
             return ((index ^ since) & HASH_MASK) != 0;
         }
         return index % 2 != since % 2 || (index % 2 == 0 && index > since);
+    }
+
+    /// Returns the index that reports a change to a client. The upper bits of a namespace's index
+    /// differ between nodes, and some clients ignore a response with a lower index.
+    public long indexAfter(long since) {
+        return isNamespace
+                ? Math.max(index, ((since >>> HASH_BITS) + 1) << HASH_BITS | (index & HASH_MASK))
+                : index;
     }
 
     /// Returns the instances and node records, decoded on demand.

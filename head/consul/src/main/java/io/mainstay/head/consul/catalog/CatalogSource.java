@@ -28,7 +28,7 @@ record CatalogSource(ConsulCatalog catalog, ReadScope scope)
         // Clients treat any other index as a change. One from another server is corrected.
         long index =
                 hasChanged
-                        ? snapshot.index()
+                        ? snapshot.indexAfter(since)
                         : snapshot.isNamespace() ? since : Math.min(since, snapshot.index());
         return new QuerySource.Reading<>(snapshot, index, hasChanged);
     }
