@@ -145,6 +145,21 @@ class AccessBoundariesTest {
     }
 
     @Test
+    void viewerDoesNotSeeTheRequestOfAConsulCheck() throws Exception {
+        node.createUser("check-viewer", "VIEWER");
+        node.asRoot(
+                "consul",
+                "PUT",
+                "/v1/agent/service/register",
+                "{'Name':'probed','Address':'a','Check':{'TTL':'1h','Header':{'Key':['s3cret']},'Body':'s3cret'}}");
+        String path = "/api/v1/registry/instances/PROBED/probed@a";
+        assertThat(node.asRoot("http", "GET", path, "")).contains("s3cret");
+        assertThat(node.http("check-viewer", "http", "GET", path, "").body())
+                .contains("service:probed")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
     void openConnectionsFollowChangesOfTheirUser() throws Exception {
         node.createUser("promoted", "VIEWER");
         try (ZooKeeper zooKeeper = node.zooKeeper("promoted")) {

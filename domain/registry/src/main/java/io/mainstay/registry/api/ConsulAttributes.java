@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Converts between registry instances and [ConsulInstance]s. Values without a field in the registry
@@ -25,7 +26,15 @@ public final class ConsulAttributes {
     private static final int WEIGHT_SCALE = 100;
     private static final int MAX_WEIGHT = 10_000;
 
+    private static final Pattern SECRET =
+            Pattern.compile("consul\\.check\\.\\d+\\.(target|body|header\\.\\d+)");
+
     private ConsulAttributes() {}
+
+    /// Whether an attribute is part of a check's request, which may hold credentials.
+    public static boolean isSecret(String attribute) {
+        return SECRET.matcher(attribute).matches();
+    }
 
     /// Whether the instance was registered through Consul's API.
     public static boolean isConsul(RegisteredInstance instance) {

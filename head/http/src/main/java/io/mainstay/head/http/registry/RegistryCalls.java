@@ -1,7 +1,11 @@
 package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Decision;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -250,6 +254,13 @@ final class RegistryCalls {
         Optional<RegisteredInstance> instance = registry.instance(key);
         if (instance.isPresent()) {
             request.setVersion(instance.get().revision());
+            boolean showsSecrets =
+                    Authorizer.authorize(
+                                    request.principal(),
+                                    Action.READ_SECRET,
+                                    new Resource(
+                                            ResourceType.SERVICE, key.namespace(), key.service()))
+                            == Decision.ALLOWED;
             registry.leases(
                     key.namespace(),
                     key.service(),
@@ -259,7 +270,8 @@ final class RegistryCalls {
                                             200,
                                             InstanceDetailsJson.of(
                                                     instance.get(),
-                                                    leases.get(key.instanceId())))));
+                                                    leases.get(key.instanceId()),
+                                                    showsSecrets))));
         } else {
             respond(request, ServiceRegistry.NOT_FOUND);
         }
