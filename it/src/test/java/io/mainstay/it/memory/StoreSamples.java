@@ -24,6 +24,12 @@ import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.registry.api.ConsulAttributes;
+import io.mainstay.registry.api.ConsulCheck;
+import io.mainstay.registry.api.ConsulHealth;
+import io.mainstay.registry.api.ConsulInstance;
+import io.mainstay.registry.api.ConsulNode;
+import io.mainstay.registry.api.ConsulService;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
@@ -163,6 +169,7 @@ final class StoreSamples {
         all.put("instances, large", () -> instances(FEW, 10, 10, 2_000, false));
         all.put("instances, many keys", () -> instances(FEW, 10, 500, 5, false));
         all.put("instances, just removed", () -> instances(FEW, 10, 10, 2_000, true));
+        all.put("instances of Consul", () -> consulInstances(3_000));
         all.put("locks, small", () -> locks(10_000, i -> acquire("l" + i, "h", "")));
         all.put(
                 "locks, with data",
@@ -356,6 +363,43 @@ final class StoreSamples {
             }
         }
         return () -> machine.heapBytes() + views.removedBytes();
+    }
+
+    /// Lacks the catalog's index and check timers, which the estimate includes.
+    private static LongSupplier consulInstances(int count) {
+        RegistryMachine machine = new RegistryMachine(new RegistryViews(180_000)::applied);
+        for (int i = 0; i < count; i++) {
+            String host = "host-" + i;
+            var service =
+                    new ConsulService(
+                            "web-" + i,
+                            "web",
+                            List.of(text(i, 200)),
+                            host,
+                            80,
+                            Map.of(),
+                            Map.of(),
+                            1,
+                            1,
+                            false);
+            var check =
+                    ConsulCheck.fixed(
+                            "service:web-" + i,
+                            "check",
+                            text(i, 1_000),
+                            ConsulCheck.TTL,
+                            ConsulHealth.PASSING);
+            var instance =
+                    new ConsulInstance(
+                            host, ConsulNode.ofHost(host), service, List.of(check), List.of());
+            InstanceKey key = new InstanceKey("default", "WEB", host);
+            apply(
+                    machine,
+                    i + 1L,
+                    new RegistryCommand.Register(
+                            ConsulAttributes.toRegistration(key, instance, null)));
+        }
+        return machine::heapBytes;
     }
 
     /// Applies commands, but publishes only after the last.
