@@ -72,7 +72,7 @@ class ConsulApiTest {
         assertThat(first.call("PUT", "agent/service/deregister/twin-80", "").status())
                 .isEqualTo(404);
         assertThat(first.call("PUT", "agent/check/fail/service:twin-80", "").status())
-                .isEqualTo(404);
+                .isEqualTo(500);
         assertThat(
                         second.call("PUT", "agent/service/register", service.formatted("host-c"))
                                 .status())
@@ -314,6 +314,27 @@ class ConsulApiTest {
             TestHttp.call("PUT", node.eurekaUrl() + "apps/PAY/p/status?value=OUT_OF_SERVICE", "");
             assertThat(consul.passing("pay")).isEmpty();
         }
+    }
+
+    @Test
+    void nodesAreNotListedAsServices() throws Exception {
+        consul.put("catalog/register", "{'Node':'bare','Address':'127.0.0.9'}");
+        consul.register("{'Name':'listed'}");
+        for (String url :
+                List.of(
+                        node.eurekaUrl() + "apps",
+                        node.eurekaUrl() + "apps/delta",
+                        "http://"
+                                + node.nacosAddress()
+                                + "/nacos/v1/ns/service/list?pageNo=1&pageSize=100")) {
+            assertThat(TestHttp.get(url).body())
+                    .containsIgnoringCase("listed")
+                    .doesNotContainIgnoringCase("_CONSUL-NODES");
+        }
+        JsonNode apps =
+                JsonMapper.shared().readTree(TestHttp.get(node.eurekaUrl() + "apps").body());
+        long up = apps.findValuesAsString("status").stream().filter("UP"::equals).count();
+        assertThat(apps.at("/applications/apps__hashcode").asString()).endsWith("UP_" + up + "_");
     }
 
     private static void assertCallable(String json, String instance, String host, String port)

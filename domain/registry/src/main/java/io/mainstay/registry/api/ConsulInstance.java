@@ -55,8 +55,12 @@ public record ConsulInstance(
                 List.of());
     }
 
+    public static boolean isNodesService(String name) {
+        return name.equalsIgnoreCase(NODES_SERVICE);
+    }
+
     public boolean isNodeRecord() {
-        return service.name().equalsIgnoreCase(NODES_SERVICE);
+        return isNodesService(service.name());
     }
 
     /// Returns the IP address or host name at which the instance is called.

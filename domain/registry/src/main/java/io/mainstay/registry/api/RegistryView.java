@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// A snapshot of all services in one namespace, with the recent changes that led to it. Immutable,
 /// rebuilt on each change, and read without a lock.
@@ -24,6 +25,26 @@ public record RegistryView(
 
     public @Nullable ServiceInstancesView service(String name) {
         return services.get(name);
+    }
+
+    /// Returns the view for discovery clients, to which Consul's node records are not services.
+    public RegistryView withoutNodeRecords() {
+        SortedMap<String, ServiceInstancesView> listed = services;
+        SortedMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>(statusCounts);
+        if (service(ConsulInstance.NODES_SERVICE) instanceof ServiceInstancesView nodes) {
+            listed = new TreeMap<>(services);
+            listed.remove(nodes.service());
+            nodes.statusCounts()
+                    .forEach((status, count) -> counts.merge(status, -count, Integer::sum));
+        }
+        List<Change> changes =
+                recent.stream()
+                        .filter(
+                                change ->
+                                        !ConsulInstance.isNodesService(
+                                                change.instance.key().service()))
+                        .toList();
+        return new RegistryView(namespace, sequence, listed, counts, changes);
     }
 
     public enum Kind {

@@ -413,8 +413,10 @@ public final class HostAgent {
                                         }));
     }
 
+    /// Results in 500, as in Consul 1.7. Older Spring clients register again on no other status.
     private static CatalogException noTtl(String id) {
         return new CatalogException(
-                Result.Kind.NOT_FOUND, "CheckID \"%s\" does not have associated TTL".formatted(id));
+                Result.Kind.UNAVAILABLE,
+                "CheckID \"%s\" does not have associated TTL".formatted(id));
     }
 }

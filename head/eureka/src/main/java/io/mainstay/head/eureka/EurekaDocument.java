@@ -48,7 +48,8 @@ record EurekaDocument(String head, List<App> apps, String tail) {
                 : new EurekaDocument("", List.of(app), "");
     }
 
-    static EurekaDocument full(EurekaFormat format, RegistryView view) {
+    static EurekaDocument full(EurekaFormat format, RegistryView all) {
+        RegistryView view = all.withoutNodeRecords();
         return applications(
                 format,
                 view,
@@ -57,7 +58,8 @@ record EurekaDocument(String head, List<App> apps, String tail) {
                         .toList());
     }
 
-    static EurekaDocument delta(EurekaFormat format, RegistryView view) {
+    static EurekaDocument delta(EurekaFormat format, RegistryView all) {
+        RegistryView view = all.withoutNodeRecords();
         Map<String, List<Change>> byService = new TreeMap<>();
         for (Change change : view.recent()) {
             byService

@@ -180,7 +180,8 @@ final class EurekaPeerReconciler {
 
     private int enqueueMissing(Set<InstanceKey> remoteKeys) {
         int missing = 0;
-        for (ServiceInstancesView service : inbound.view(namespace).services().values()) {
+        for (ServiceInstancesView service :
+                inbound.view(namespace).withoutNodeRecords().services().values()) {
             for (RegisteredInstance instance : service.instances()) {
                 if (EurekaRegistrationMapper.isLocallyOwned(instance)
                         && !remoteKeys.contains(instance.key())) {

@@ -3,6 +3,7 @@ package io.mainstay.head.eureka;
 import io.mainstay.head.web.BridgeHttpClient;
 import io.mainstay.head.web.BridgeUrl;
 import io.mainstay.platform.Platform;
+import io.mainstay.registry.api.ConsulInstance;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -155,7 +156,8 @@ final class EurekaPeerReplicator {
                 outbox.unmarkReplicated(item.key());
             }
         } else if (response.status() < 300) {
-            if (EurekaRegistrationMapper.isLocallyOwned(instance)) {
+            if (EurekaRegistrationMapper.isLocallyOwned(instance)
+                    && !ConsulInstance.isNodesService(instance.key().service())) {
                 outbox.markReplicated(instance);
             }
         } else if (response.status() == 404) {

@@ -206,7 +206,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                                 loaded.isApplied()
                                         ? RegistryFrameMapper.services(
                                                 requestId,
-                                                registry.directory(namespace).services().keySet())
+                                                registry.directory(namespace)
+                                                        .withoutNodeRecords()
+                                                        .services()
+                                                        .keySet())
                                         : RegistryFrameMapper.result(
                                                 requestId, loaded.map(_ -> 0L))));
     }

@@ -5,6 +5,7 @@ import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.wire.NacosErrorCode;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosJson;
+import io.mainstay.registry.api.ConsulInstance;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
@@ -95,6 +96,7 @@ public final class NacosServiceCatalog {
 
     private Stream<NacosServiceName> namesWithInstances(String namespace) {
         return registry.summaries(namespace).stream()
+                .filter(service -> !ConsulInstance.isNodesService(service.name().service()))
                 .flatMap(
                         service ->
                                 service.spellings().isEmpty()
