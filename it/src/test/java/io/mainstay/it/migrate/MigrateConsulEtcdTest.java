@@ -1,9 +1,11 @@
 package io.mainstay.it.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.cli.ExitCode;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.consul.ConsulClient;
 import io.mainstay.server.migrate.plan.MigrationPlan;
 import io.mainstay.testkit.ReservedPorts;
 
@@ -16,7 +18,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 
 /// Migrates a project with JHipster's layout, and one that uses etcd.
 class MigrateConsulEtcdTest {
@@ -134,5 +138,33 @@ class MigrateConsulEtcdTest {
                 .extracting(MigrationPlan.PlannedUser::name)
                 .containsExactly("locks");
         assertThat(plan.anonymousListeners()).isEmpty();
+    }
+
+    @Test
+    void firstResponseOfANodeWithAPlanHasItsKeys() throws Exception {
+        ShopProject project = consulProject();
+        project.plan();
+        ConsulClient consul = new ConsulClient(ReservedPorts.reserve());
+        FutureTask<String> first =
+                new FutureTask<>(
+                        () ->
+                                await().atMost(Duration.ofMinutes(2))
+                                        .pollInterval(Duration.ofMillis(10))
+                                        .dontCatchUncaughtExceptions()
+                                        .ignoreExceptions()
+                                        .until(
+                                                () ->
+                                                        consul.get("kv/config/application/data?raw")
+                                                                .body(),
+                                                _ -> true));
+        Thread.startVirtualThread(first);
+
+        try (var _ =
+                EmbeddedNode.start(
+                        directory,
+                        "migration.plan=" + project.planFile(),
+                        "consul.port=" + consul.port())) {
+            assertThat(first.get()).isEqualTo(CENTRAL);
+        }
     }
 }

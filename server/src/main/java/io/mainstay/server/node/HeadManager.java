@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -47,6 +48,8 @@ final class HeadManager implements NodeHeads, DataListeners {
     private final List<HeadFactory> dataFactories = new ArrayList<>();
     private final List<Head> dataHeads = new ArrayList<>();
     private final List<Head> addedHeads = new ArrayList<>();
+    private final List<HeadFactory> deferredFactories = new ArrayList<>();
+    private boolean defersConfiguration;
 
     /// The subset of `dataFactories` whose heads are not started.
     private final List<HeadFactory> closedFactories = new ArrayList<>();
@@ -116,6 +119,10 @@ final class HeadManager implements NodeHeads, DataListeners {
                         id);
                 continue;
             }
+            if (defersConfiguration && factory.servesConfiguration()) {
+                deferredFactories.add(factory);
+                continue;
+            }
             if (factory.requiresDataReplica()) {
                 dataFactories.add(factory);
             }
@@ -130,6 +137,19 @@ final class HeadManager implements NodeHeads, DataListeners {
         }
         context = headContext;
         parts.add(this::onStopping);
+    }
+
+    /// Leaves the heads that serve configuration closed until [#startDeferred].
+    synchronized void deferConfiguration() {
+        defersConfiguration = true;
+    }
+
+    synchronized void startDeferred() throws IOException {
+        for (HeadFactory factory : deferredFactories) {
+            start(factory, Objects.requireNonNull(context)).ifPresent(addedHeads::add);
+        }
+        deferredFactories.clear();
+        watchers.forEach(watcher -> watcher.accept(addresses()));
     }
 
     private Optional<Head> start(HeadFactory factory, HeadContext headContext) throws IOException {

@@ -169,11 +169,16 @@ public final class ServerNode implements StartedNode {
             SettingsAdminService settings =
                     new SettingsAdminService(core, config.values().settings());
             services.register(SettingsAdmin.class, settings);
+            if (plan != null) {
+                node.heads.deferConfiguration();
+            }
             node.startHeads(config, core, tracing);
             SettingsUpdater updater = new SettingsUpdater(config.values(), core, node.heads);
             node.parts.add(updater);
             settings.onStarted(updater);
-            core.domains().forEach(Domain::onListening);
+            if (plan == null) {
+                core.domains().forEach(Domain::onListening);
+            }
             core.cluster().onStarted(listeners.published(node.addresses()));
             node.watchAddresses(bound -> core.cluster().setListeners(listeners.published(bound)));
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
@@ -183,6 +188,8 @@ public final class ServerNode implements StartedNode {
                         node.addresses(),
                         services.get(AccessControl.class),
                         services.get(Tables.class));
+                node.heads.startDeferred();
+                core.domains().forEach(Domain::onListening);
                 services.find(GitSource.class).ifPresent(StartupPlan::awaitMirror);
             }
             node.hasStarted = true;

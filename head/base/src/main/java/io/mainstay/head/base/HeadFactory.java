@@ -135,6 +135,12 @@ public interface HeadFactory {
         return ports().stream().anyMatch(port -> port.isConfigured(values));
     }
 
+    /// Returns whether applications load their configuration from this head. They take a missing
+    /// document for an empty one, so it opens only after a migration plan is applied.
+    default boolean servesConfiguration() {
+        return false;
+    }
+
     /// Returns whether the head's clients need topics or transactions. Such a head does not listen
     /// on a node without replicas of them.
     default boolean requiresDataReplica() {

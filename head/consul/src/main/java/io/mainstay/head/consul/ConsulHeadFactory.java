@@ -92,6 +92,11 @@ public final class ConsulHeadFactory implements HeadFactory {
     }
 
     @Override
+    public boolean servesConfiguration() {
+        return true;
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         return new ConsulHead(context);
     }

@@ -58,6 +58,11 @@ public final class GrpcHeadFactory implements HeadFactory {
     }
 
     @Override
+    public boolean servesConfiguration() {
+        return true;
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         var services = context.services();
         ServiceRegistry registry = services.get(ServiceRegistry.class);

@@ -87,6 +87,11 @@ public final class NacosHeadFactory implements HeadFactory {
     }
 
     @Override
+    public boolean servesConfiguration() {
+        return true;
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         var ids =
                 new NacosNamespaceIds(

@@ -63,6 +63,11 @@ public final class ApolloHeadFactory implements HeadFactory {
     }
 
     @Override
+    public boolean servesConfiguration() {
+        return true;
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         Clock clock = context.platform().clock();
         Documents documents = context.services().get(Documents.class);

@@ -72,6 +72,11 @@ public final class SpringConfigHeadFactory implements HeadFactory {
     }
 
     @Override
+    public boolean servesConfiguration() {
+        return true;
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         Optional<Path> keyFile = context.settings().path(CipherDecryptor.SETTING);
         CipherDecryptor decryptor =
