@@ -22,7 +22,7 @@ public final class MemoryTree {
 
     /// Each store is guaranteed this fraction of the memory for stored state. All minimums together
     /// leave one store a third of the heap.
-    private static final int MINIMUM_DIVISOR = 128;
+    private static final int MINIMUM_DIVISOR = 130;
 
     private static final int SIZE_PER_FREE_BYTE = 20;
 
