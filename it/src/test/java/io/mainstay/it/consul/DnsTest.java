@@ -46,7 +46,9 @@ class DnsTest {
                         directory,
                         ConsulClient.ENABLED,
                         "dns.enabled=true",
-                        "dns.namespaces=default,shop");
+                        "dns.namespaces=default,shop",
+                        // The registered addresses are only data.
+                        "registry.probe.enabled=false");
         consul = new ConsulClient(node);
     }
 
