@@ -318,6 +318,16 @@ class MessagingCommandsTest {
     }
 
     @Test
+    void tailWarnsWhenItSkipsMessages() {
+        responses.addAll(List.of("{\"type\":\"fanout\"}", "{}", "{}"));
+        responses.add("{\"items\":[" + "{},".repeat(99) + "{}]}");
+        responses.add("{\"ready\":9900}");
+        assertThat(run("tail events --count 100")).isZero();
+        assertThat(out.toString()).hasLineCount(100);
+        assertThat(err.toString()).contains("skips");
+    }
+
+    @Test
     void tailNeverTakesMessagesFromOtherQueues() {
         defaultResponse = "{\"type\":\"x-consistent-hash\"}";
         assertThat(run("tail parts")).isEqualTo(ExitCode.CONFLICT);

@@ -24,7 +24,7 @@ import java.util.Map;
         name = "tail",
         description =
                 "Prints the messages that an exchange routes, each with the time it was seen, until Ctrl-C. Consumers are not affected: a temporary queue receives copies and keeps the"
-                        + " newest 10,000. The queue is deleted on exit, or expires one minute after the command is killed.",
+                        + " newest 10,000. An unroutable message stays unroutable, and is not shown if it is returned to its sender. The queue is deleted on exit, or expires one minute after the command is killed.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay tail events",
@@ -127,10 +127,16 @@ final class TailCommand extends MessagingAdminCommand {
 
     private void follow(AdminClient client, String name) {
         long remaining = count;
+        boolean hasWarned = false;
         while (remaining > 0) {
             String messages =
                     path("queues", name, "messages") + "&count=" + Math.min(BATCH_SIZE, remaining);
             List<?> items = CliJson.list(client.delete(messages), "items");
+            if (!hasWarned && items.size() == BATCH_SIZE && wasFull(client, name)) {
+                hasWarned = true;
+                err().println(
+                                "mainstay: tail is 10,000 messages behind, and skips older ones; select fewer with --key");
+            }
             for (Object message : items) {
                 printResult(message, formatLine(message));
             }
@@ -139,6 +145,11 @@ final class TailCommand extends MessagingAdminCommand {
                 PollDelay.sleep(POLL_INTERVAL_MS);
             }
         }
+    }
+
+    private boolean wasFull(AdminClient client, String name) {
+        return CliJson.member(client.get(path("queues", name)), "ready") instanceof Number ready
+                && ready.longValue() + BATCH_SIZE >= MAX_LENGTH;
     }
 
     /// `2026-03-01 14:05:09 events order.new {"order": 7}`

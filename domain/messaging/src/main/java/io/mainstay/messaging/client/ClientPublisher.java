@@ -3,10 +3,12 @@ package io.mainstay.messaging.client;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.fanout.TopicFanout;
@@ -121,6 +123,10 @@ public final class ClientPublisher {
                 rules.requireExchange(vhost, message.exchange(), message.routingKey()),
                 message,
                 targets);
+        if (client.transport.protocol() == MessagingProtocol.AMQP10) {
+            // Every publish is mandatory: an unroutable one is released.
+            TailQueues.clearIfUnroutable(targets);
+        }
         return targets;
     }
 

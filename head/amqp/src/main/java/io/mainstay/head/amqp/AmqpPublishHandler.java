@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ChannelPublishStats;
 import io.mainstay.messaging.client.DirectReplyRouter;
@@ -134,6 +135,9 @@ final class AmqpPublishHandler implements PublishListener {
             return false;
         }
         rules.route(vhost, exchange, content, content.parsedProperties(), targets);
+        if (publish.mandatory()) {
+            TailQueues.clearIfUnroutable(targets);
+        }
         if (transactions.isSelected()) {
             transactions.buffer(content, List.copyOf(targets));
             return true;

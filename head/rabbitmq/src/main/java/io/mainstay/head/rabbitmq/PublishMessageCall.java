@@ -4,6 +4,7 @@ import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTableException;
@@ -209,6 +210,7 @@ final class PublishMessageCall {
         for (String key : routingKeys(message)) {
             vhost.route(exchange, key, message, targets);
         }
+        TailQueues.clearIfUnroutable(targets);
         return new ArrayList<>(targets);
     }
 }

@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.RoutedMessage;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.DeathHeaders;
@@ -496,6 +497,7 @@ final class DeadLetterPublisher {
         ExchangeView exchange = vhost == null ? null : vhost.exchange(name);
         if (vhost != null && exchange != null) {
             vhost.route(exchange, keys, RoutedMessage.republished(properties), targets);
+            TailQueues.clearIfUnroutable(targets);
         }
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.view;
 
 import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.view.BindingTarget.ToExchange;
@@ -101,7 +102,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
     }
 
     private void addQueue(QueueView queue) {
-        matched = true;
+        matched = matched || !TailQueues.isTail(queue);
         if (markQueueSeen(queue.id())) {
             into.add(queue);
         }

@@ -5,6 +5,7 @@ import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.api.VhostView;
@@ -222,7 +223,8 @@ public final class ImmutableVhostView implements VhostView {
         BindingTargetSet.TargetArrays flat = targets.arrays();
         boolean queuesOnly =
                 flat.indirect.length == 0
-                        && (flat.queues.length > 0 || exchange.view().alternate().isEmpty());
+                        && (exchange.view().alternate().isEmpty()
+                                || (flat.queues.length > 0 && !TailQueues.isTail(flat.queues[0])));
         // A non-empty list is scanned once per queue, which is slower than a set for many queues.
         if (!queuesOnly || (!into.isEmpty() && flat.queues.length > 4)) {
             return false;

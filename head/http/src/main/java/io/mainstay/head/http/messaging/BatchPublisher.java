@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingPublish;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 
@@ -80,6 +81,7 @@ final class BatchPublisher {
         ComposedMessage message = MessageCalls.parseMessage(exchange, body);
         Set<QueueView> targets = new LinkedHashSet<>();
         vhost.route(exchange, message.routingKey(), message, targets);
+        TailQueues.clearIfUnroutable(targets);
         return new RoutedMessage(exchange, message, new ArrayList<>(targets));
     }
 

@@ -12,6 +12,7 @@ import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.RequestClient;
@@ -267,7 +268,9 @@ final class MessageCalls {
                         outcome -> {
                             switch (outcome) {
                                 case CONFIRMED ->
-                                        request.respond(200, new PublishedJson(targets.size()));
+                                        request.respond(
+                                                200,
+                                                new PublishedJson(TailQueues.countRoutes(targets)));
                                 case REJECTED ->
                                         request.respondError(
                                                 409,

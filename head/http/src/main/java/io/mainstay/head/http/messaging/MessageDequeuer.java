@@ -6,6 +6,7 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.client.RequestClient;
 
 import java.util.ArrayList;
@@ -20,10 +21,6 @@ final class MessageDequeuer implements RequestClient.FetchListener {
     /// Max body bytes in one response. At this limit the response has fewer messages than
     /// requested.
     private static final long MAX_RESPONSE_BYTES = 16L << 20;
-
-    /// Queues of the `tail` command. They hold copies and are polled several times a second, so
-    /// they are not audited.
-    private static final String TAIL_QUEUE_PREFIX = "mainstay.tail.";
 
     private final AdminRequest request;
     private final QueueView queue;
@@ -69,7 +66,8 @@ final class MessageDequeuer implements RequestClient.FetchListener {
 
     @Override
     public void onCompleted() {
-        if (!items.isEmpty() && !queue.name().startsWith(TAIL_QUEUE_PREFIX)) {
+        // A tail queue holds copies, and is polled several times a second.
+        if (!items.isEmpty() && !TailQueues.isTail(queue)) {
             AdminAuditLog.log(
                     request.principal(),
                     "dequeue from queue " + queue.name(),
