@@ -33,7 +33,7 @@ public final class PeerNodeStatsService implements PeerNodeStats {
     private final long maxConnections;
     private final long startedNanos;
 
-    /// @param name this node's configured name
+    /// @param name this node's name
     public PeerNodeStatsService(MonitoredNode core, String name, long maxConnections) {
         this.core = core;
         this.name = name;

@@ -95,6 +95,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -128,7 +129,8 @@ public final class ServerNode implements StartedNode {
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             checkTls(config);
             LOG.info("Starting Mainstay {} on Java {}", BuildInfo.current(), Runtime.version());
-            NodeTracing tracing = node.startTracing(config);
+            AtomicReference<String> name = new AtomicReference<>(config.nodeId());
+            NodeTracing tracing = node.startTracing(config, name::get);
             NodeServices services = new NodeServices();
             if (tracing != null) {
                 services.register(MessageSpanFactory.class, tracing.messageTracer());
@@ -136,6 +138,7 @@ public final class ServerNode implements StartedNode {
             }
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
+            name.set(core.cluster().name());
             core.startPlacement();
             services.get(NodeTiering.class).startUploads(core.groups().clusterId());
             StartupPlan plan = StartupPlan.findPending(config);
@@ -209,7 +212,7 @@ public final class ServerNode implements StartedNode {
     }
 
     /// Tracing is closed last, so that the other components are traced until they stop.
-    private @Nullable NodeTracing startTracing(NodeConfig config) {
+    private @Nullable NodeTracing startTracing(NodeConfig config, Supplier<String> name) {
         NodeConfig.Traces traces = config.traces();
         if (traces == null) {
             return null;
@@ -219,7 +222,7 @@ public final class ServerNode implements StartedNode {
                         traces.endpoint(),
                         traces.ratio(),
                         traces.maxSpans(),
-                        config.nodeId(),
+                        name,
                         VersionCommand.version());
         parts.add(tracing);
         return tracing;
@@ -372,7 +375,9 @@ public final class ServerNode implements StartedNode {
         services.register(
                 PeerNodeStats.class,
                 new PeerNodeStatsService(
-                        core, config.nodeId(), config.values().number("amqp.max-connections")));
+                        core,
+                        core.cluster().name(),
+                        config.values().number("amqp.max-connections")));
         services.register(NodeBackup.class, backupWriter);
         services.register(FeatureEventLoops.class, httpLoops);
         ClusterTrafficCollector.start(

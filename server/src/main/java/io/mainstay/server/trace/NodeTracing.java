@@ -15,6 +15,7 @@ import io.vertx.core.spi.VertxMetricsFactory;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -62,7 +63,7 @@ public final class NodeTracing implements AutoCloseable {
     /// @param maxSpans the limit of spans that are open or waiting for export
     /// @param node the node's name
     public static NodeTracing start(
-            String endpoint, double ratio, int maxSpans, String node, String version) {
+            String endpoint, double ratio, int maxSpans, Supplier<String> node, String version) {
         SpanBudget budget = new SpanBudget(maxSpans);
         String url = url(endpoint);
         CountingSpanExporter exporter =
@@ -84,7 +85,6 @@ public final class NodeTracing implements AutoCloseable {
                         .setResource(
                                 Resource.getDefault().toBuilder()
                                         .put(AttributeKey.stringKey("service.name"), "mainstay")
-                                        .put(AttributeKey.stringKey("service.instance.id"), node)
                                         .put(AttributeKey.stringKey("service.version"), version)
                                         .build())
                         // Every span that gets here is already sampled.
@@ -94,7 +94,8 @@ public final class NodeTracing implements AutoCloseable {
                                         .setMaxAttributeValueLength(MAX_ATTRIBUTE_LENGTH)
                                         .build())
                         .addSpanProcessor(
-                                BatchSpanProcessor.builder(exporter)
+                                BatchSpanProcessor.builder(
+                                                new NodeNamingSpanExporter(exporter, node))
                                         .setScheduleDelay(EXPORT_DELAY)
                                         .setExporterTimeout(TIMEOUT)
                                         // The span budget is the effective limit, so that no span
