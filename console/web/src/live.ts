@@ -329,7 +329,7 @@ export function samples({ nowMs, stepMs, atMs, series }: History): Sample[] {
       instances: of("instances"),
       ready: of("ready"),
       unacked: of("unacked"),
-      publishedPerS: of("publishedPerSecond"),
+      publishedPerS: of("enqueuedPerSecond"),
       deliveredPerS: of("deliveredPerSecond"),
     };
   });

@@ -68,16 +68,16 @@ export function Queues({ vhost }: { vhost: string }) {
           minScale={10}
         />
         <Plot
-          title={t("Published")}
-          hint={t("Messages accepted by queues; a message routed to three queues counts three times")}
+          title={t("Published on this node")}
+          hint={t("Messages accepted by the queues that this node leads; a message routed to three queues counts three times")}
           {...metrics}
           value={(s) => s.publishedPerS}
           format={perSecond}
           minScale={1}
         />
         <Plot
-          title={t("Delivered")}
-          hint={t("Messages delivered to consumers")}
+          title={t("Delivered by this node")}
+          hint={t("Messages delivered from the queues that this node leads")}
           {...metrics}
           value={(s) => s.deliveredPerS}
           format={perSecond}

@@ -214,6 +214,10 @@ public final class HistorySampler implements AutoCloseable {
         set(values, HistorySeries.PUBLISHED, (to.received() - from.received()) / seconds);
         set(
                 values,
+                HistorySeries.ENQUEUED,
+                (to.messages().published() - from.messages().published()) / seconds);
+        set(
+                values,
                 HistorySeries.DELIVERED,
                 (to.messages().delivered() - from.messages().delivered()) / seconds);
         set(

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 public enum HistorySeries {
     /// Messages published by clients, including unroutable ones.
     PUBLISHED("publishedPerSecond", Aggregation.MEAN),
+    /// Messages accepted by the queues that this node leads.
+    ENQUEUED("enqueuedPerSecond", Aggregation.MEAN),
     DELIVERED("deliveredPerSecond", Aggregation.MEAN),
     ACKED("ackedPerSecond", Aggregation.MEAN),
     READY("ready", Aggregation.MAX),

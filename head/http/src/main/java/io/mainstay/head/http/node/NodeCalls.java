@@ -42,6 +42,7 @@ final class NodeCalls {
     private static final Set<String> MESSAGING_SERIES =
             Set.of(
                     "publishedPerSecond",
+                    "enqueuedPerSecond",
                     "deliveredPerSecond",
                     "ackedPerSecond",
                     "ready",
