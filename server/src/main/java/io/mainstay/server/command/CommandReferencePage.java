@@ -47,7 +47,7 @@ public final class CommandReferencePage {
             | `update` | | Changes an existing resource, and keeps what is omitted. Exit code 5 if it does not exist. |
             | `delete` | `remove` | Deletes a resource. |
 
-            Where `update` reads a resource and writes it back, it can overwrite another client's change in between. Queues,
+            Where `update` reads a resource and writes it back, the write is conditional, so it overwrites no concurrent change. Queues,
             exchanges, bindings and Bloom filters are immutable: their `update` exits with code 2 and names the alternative.
             """;
 

@@ -19,7 +19,7 @@ public final class EtcdHeadFactory implements HeadFactory {
             new HeadPort(
                     "etcd",
                     2379,
-                    "etcd v3 API, over gRPC and JSON",
+                    "The v3 API of etcd, over gRPC and JSON",
                     HeadPort.Encryption.WITH_CERTIFICATE,
                     false);
     static final Setting ADVERTISED_ADDRESS =
