@@ -45,19 +45,24 @@ final class BackupGroupSelector {
         List<Integer> awaited = new ArrayList<>();
         for (int id : leaderless) {
             long waited = now - leaderlessSince.computeIfAbsent(id, _ -> now);
-            if (!(allowsPartial && waited >= LEADER_WAIT_NANOS)
-                    && !contentsOf(intent, List.of(id)).isEmpty()) {
+            if (!mayOmitAfter(waited) && !contentsOf(intent, List.of(id)).isEmpty()) {
                 awaited.add(id);
             }
         }
         if (!awaited.isEmpty()) {
-            throw new IOException(
-                    "Cannot back up raft groups %s, which have no leader and store %s. Start their nodes, or omit them with 'mainstay backup --allow-partial'"
-                            .formatted(
-                                    awaited,
-                                    GroupContents.abbreviate(contentsOf(intent, awaited))));
+            throw noLeader(awaited, contentsOf(intent, awaited));
         }
         return leaderless;
+    }
+
+    private boolean mayOmitAfter(long waitedNanos) {
+        return allowsPartial && waitedNanos >= LEADER_WAIT_NANOS;
+    }
+
+    private static IOException noLeader(List<Integer> groups, List<String> stored) {
+        return new IOException(
+                "Cannot back up raft groups %s, which have no leader and store %s. Start their nodes, or omit them with 'mainstay backup --allow-partial'"
+                        .formatted(groups, GroupContents.abbreviate(stored)));
     }
 
     List<String> contentsOf(DataGroups intent, List<Integer> groups) {
@@ -91,8 +96,9 @@ final class BackupGroupSelector {
     List<Integer> selectSingleGroups(List<Integer> used, IntPredicate hasLeader)
             throws IOException {
         List<Integer> led = used.stream().filter(hasLeader::test).toList();
-        if (led.size() < used.size() && clock.nanoTime() - startedAt < LEADER_WAIT_NANOS) {
-            throw new IOException("Waiting for the nodes of single-replica queues");
+        if (led.size() < used.size() && !mayOmitAfter(clock.nanoTime() - startedAt)) {
+            List<Integer> awaited = used.stream().filter(id -> !led.contains(id)).toList();
+            throw noLeader(awaited, contents.in(awaited));
         }
         return led;
     }

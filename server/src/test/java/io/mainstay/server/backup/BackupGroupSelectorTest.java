@@ -22,21 +22,21 @@ class BackupGroupSelectorTest {
 
     private long nowNanos;
 
-    private final BackupGroupSelector selector =
-            new BackupGroupSelector(
-                    _ -> List.of("queue orders"),
-                    new Clock() {
-                        @Override
-                        public long wallMs() {
-                            return 0;
-                        }
+    private final Clock clock =
+            new Clock() {
+                @Override
+                public long wallMs() {
+                    return 0;
+                }
 
-                        @Override
-                        public long nanoTime() {
-                            return nowNanos;
-                        }
-                    },
-                    false);
+                @Override
+                public long nanoTime() {
+                    return nowNanos;
+                }
+            };
+
+    private final BackupGroupSelector selector =
+            new BackupGroupSelector(_ -> List.of("queue orders"), clock, true);
 
     @Test
     void shardsNeverCountAsEmpty() {
@@ -58,9 +58,12 @@ class BackupGroupSelectorTest {
     }
 
     @Test
-    void aSingleGroupIsOmittedIfItsNodeStaysDown() throws IOException {
+    void onlyAPartialBackupOmitsASingleGroupWhoseNodeStaysDown() throws IOException {
+        var complete = new BackupGroupSelector(_ -> List.of("queue orders"), clock, false);
         nowNanos += TimeUnit.SECONDS.toNanos(10);
 
         assertThat(selector.selectSingleGroups(USED, id -> id == SECOND)).containsExactly(SECOND);
+        assertThatThrownBy(() -> complete.selectSingleGroups(USED, id -> id == SECOND))
+                .hasMessageContaining("queue orders");
     }
 }
