@@ -178,7 +178,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 "",
                 "Possible data loss:",
                 "- the latest changes that were not yet replicated here; if several nodes survived, name them all with --from",
-                "- the node-local queues that have no replica on this node");
+                "- single-replica queues from before 0.3.0, except those in "
+                        + plan.survivors().getFirst().directory());
         plan.lostGroups().forEach(group -> print(describeLoss(plan, group)));
     }
 
