@@ -91,7 +91,11 @@ final class AppendForwarder {
             return;
         }
         PartitionRaftGroup group = partitions.servingGroup(topic, partition);
-        PartitionQueue local = group == null ? null : beginLocalAppend(topic, partition);
+        // A follower would learn only from the leader's next report who has synced the batch.
+        boolean isLocal =
+                group != null
+                        && (group.isLeader() || group.inSyncGuard().requiredReplicas(topic) == 0);
+        PartitionQueue local = isLocal ? beginLocalAppend(topic, partition) : null;
         if (group == null || local == null) {
             forward(topic, partition, batch, hold, done);
             return;

@@ -24,9 +24,8 @@ import java.util.function.Supplier;
 ///
 /// Every write is committed on a majority, so only a higher value needs enforcement. Such a write
 /// is rejected while too few replicas are in sync, and the leader acknowledges it when enough
-/// replicas have synced it. A node that forwarded the write cannot observe that, and rechecks the
-/// in-sync replicas instead. A former leader completes its writes from the reports of its
-/// successor, even after its own replica is removed. Thread-safe.
+/// replicas have synced it. A former leader completes its writes from the reports of its successor,
+/// even after its own replica is removed. Thread-safe.
 final class MinInSyncGuard {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -51,6 +50,14 @@ final class MinInSyncGuard {
         this.clock = clock;
     }
 
+    /// Returns the number of replicas that must sync a write, or 0 if a majority is enough.
+    int requiredReplicas(TopicView topic) {
+        long configured = topic.legacy() ? 1 : topic.number(TopicSetting.MIN_INSYNC_REPLICAS);
+        int replicas = configured <= 2 ? 0 : group.status().voters().size();
+        int required = (int) Math.min(configured, replicas);
+        return required <= replicas / 2 + 1 ? 0 : required;
+    }
+
     /// @param inSync counts the partition's in-sync replicas
     /// @param reported returns the latest report of the raft group
     /// @param write appends the batch and reports to the given callback; not called if it is
@@ -61,10 +68,8 @@ final class MinInSyncGuard {
             Supplier<@Nullable GroupState> reported,
             Consumer<Consumer<Result<AppendedBatch>>> write,
             Consumer<Result<AppendedBatch>> done) {
-        long configured = topic.legacy() ? 1 : topic.number(TopicSetting.MIN_INSYNC_REPLICAS);
-        int replicas = configured <= 2 ? 0 : group.status().voters().size();
-        int required = (int) Math.min(configured, replicas);
-        if (required <= replicas / 2 + 1) {
+        int required = requiredReplicas(topic);
+        if (required == 0) {
             write.accept(done);
             return;
         }
@@ -77,20 +82,17 @@ final class MinInSyncGuard {
                                     .formatted(topic.name(), inSyncCount, required)));
             return;
         }
-        write.accept(outcome -> onResult(outcome, required, inSync, reported, done));
+        write.accept(outcome -> onResult(outcome, required, reported, done));
     }
 
     private void onResult(
             Result<AppendedBatch> outcome,
             int required,
-            IntSupplier inSync,
             Supplier<@Nullable GroupState> reported,
             Consumer<Result<AppendedBatch>> done) {
         GroupStatus status = group.status();
         if (!outcome.isApplied()) {
             done.accept(outcome);
-        } else if (status.role() != RaftGroup.Role.LEADER) {
-            done.accept(inSync.getAsInt() >= required ? outcome : notEnoughReplicas(required));
         } else {
             synchronized (pending) {
                 pending.add(
@@ -149,10 +151,10 @@ final class MinInSyncGuard {
         return 1 + acked >= write.replicas() || isReportedBySuccessor(write);
     }
 
-    /// The write is committed, so every later leader has it at the same offset.
+    /// The write is committed, so the leaders from its term on have it at the same offset.
     private static boolean isReportedBySuccessor(Pending write) {
         GroupState state = write.reported().get();
-        if (state == null || state.term() <= write.term() || state.followers().isEmpty()) {
+        if (state == null || state.term() < write.term() || state.followers().isEmpty()) {
             return false;
         }
         long acked =

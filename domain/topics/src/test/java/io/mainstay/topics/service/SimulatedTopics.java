@@ -110,12 +110,16 @@ public abstract class SimulatedTopics implements SimWorkload {
         return true;
     }
 
+    protected Map<String, String> topicSettings() {
+        return Map.of();
+    }
+
     /// Creates the topic in `meta`; does nothing in the other raft groups.
     @Override
     public Command command(int group, long number, RandomGenerator random) {
         var create =
                 new TopicChange.Create(
-                        SimulatedCluster.TOPIC, SimulatedCluster.PARTITIONS, Map.of());
+                        SimulatedCluster.TOPIC, SimulatedCluster.PARTITIONS, topicSettings());
         return GroupKind.META.has(group)
                 ? new Command(
                         MachineId.TOPICS,
