@@ -186,6 +186,22 @@ class NacosNamingClientsTest {
     }
 
     @Test
+    void persistentInstanceThatMayNotBeProbedIsReported() throws Exception {
+        // Host names are never probed.
+        String instance = " /v1/ns/instance serviceName=named ip=localhost port=1 ephemeral=false";
+        api.ok("POST" + instance);
+        await("the problem", NacosNamingClientsTest::reportsUnprobedInstances);
+        api.ok("DELETE" + instance);
+        await("the end of the problem", () -> !reportsUnprobedInstances());
+    }
+
+    private static boolean reportsUnprobedInstances() throws Exception {
+        return TestHttp.get(node.httpUrl() + "/api/v1/overview")
+                .body()
+                .contains("nacos-probe-not-allowed");
+    }
+
+    @Test
     void persistentInstanceOutlivesItsClientAndIsProbed() throws Exception {
         int port = ReservedPorts.reserve();
         Map<String, Object> persistent = Map.of("ip", "127.0.0.1", "ephemeral", false);

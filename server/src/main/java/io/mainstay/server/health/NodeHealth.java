@@ -92,6 +92,7 @@ public record NodeHealth(
                     "listener-unavailable",
                     "nacos-bridge",
                     "nacos-namespace-alias",
+                    "nacos-probe-not-allowed",
                     "queue-backlog-growing",
                     "queue-transactions-in-doubt",
                     "stream-topic-blocked",

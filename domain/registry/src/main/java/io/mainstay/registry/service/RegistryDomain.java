@@ -314,7 +314,7 @@ public final class RegistryDomain implements Domain {
                             Type.SWITCH,
                             "registry.probe.enabled",
                             "true",
-                            "Probe an instance without heartbeats by opening a TCP connection to its port. Done only while evictions are suspended, and only at the source address of its heartbeats."),
+                            "Probe instances by opening a TCP connection to their port: persistent Nacos instances, and those without heartbeats while evictions are suspended. Only the source address of the registration or heartbeats is probed."),
                     Setting.of(
                             Type.LIST,
                             TcpProbe.NETWORKS_KEY,

@@ -1,5 +1,6 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
@@ -91,6 +92,7 @@ public final class NacosNaming implements AutoCloseable {
         PersistentInstanceProber prober =
                 new PersistentInstanceProber(
                         clock, registry, catalog, services.get(InstanceProbe.class));
+        prober.registerCheck(services.get(HealthChecks.class));
         return new NacosNaming(
                 context.platform()
                         .threads()

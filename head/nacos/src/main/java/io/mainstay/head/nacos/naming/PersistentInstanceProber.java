@@ -1,5 +1,6 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
@@ -11,17 +12,21 @@ import io.mainstay.registry.service.RegistryService;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sets the health of persistent instances from TCP probes, for the services that this node leads.
-/// An instance that may not be probed keeps its health. Confined to the thread that calls [#tick].
+/// An instance that may not be probed keeps its health, and is reported as a problem. Confined to
+/// the thread that calls [#tick].
 final class PersistentInstanceProber {
 
     private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int MAX_PENDING = 256;
+    private static final int MAX_REPORTED = 100;
 
     /// A refused connection counts at once, and timeouts after this many in a row.
     private static final int MAX_TIMEOUTS = 3;
@@ -36,6 +41,10 @@ final class PersistentInstanceProber {
     // Shared with the probes' threads.
     private final AtomicInteger pending = new AtomicInteger();
     private final Map<InstanceKey, Integer> timeouts = new ConcurrentHashMap<>();
+    private final Set<ServiceName> unprobedInRound = ConcurrentHashMap.newKeySet();
+
+    /// The services in which the last complete round could not probe an instance.
+    private volatile List<String> unprobed = List.of();
 
     PersistentInstanceProber(
             Clock clock,
@@ -49,11 +58,26 @@ final class PersistentInstanceProber {
         this.roundNanos = clock.nanoTime();
     }
 
+    void registerCheck(HealthChecks checks) {
+        checks.addClusterCheck(
+                "nacos-probe-not-allowed",
+                "Persistent Nacos instances are not health-checked, because their addresses may not be probed",
+                "Register IP addresses and add their networks to registry.probe.networks, or set the health checker of their Nacos cluster to NONE.",
+                () -> probe.equals(InstanceProbe.NONE) ? List.of() : unprobed);
+    }
+
     void tick() {
         if (due.isEmpty()
                 && pending.get() == 0
                 && clock.nanoTime() - roundNanos >= INTERVAL_NANOS) {
             roundNanos = clock.nanoTime();
+            unprobed =
+                    unprobedInRound.stream()
+                            .sorted()
+                            .limit(MAX_REPORTED)
+                            .map(name -> HealthChecks.subject(name.namespace(), name.service()))
+                            .toList();
+            unprobedInRound.clear();
             timeouts.keySet().retainAll(registry.persistentInstances());
             due.addAll(registry.persistentInstances());
         }
@@ -99,7 +123,7 @@ final class PersistentInstanceProber {
                     setHealth(instance, false);
                 }
             }
-            case INCONCLUSIVE -> {}
+            case INCONCLUSIVE -> unprobedInRound.add(ServiceName.of(instance.key()));
         }
     }
 
