@@ -55,6 +55,11 @@ final class RegistryExamples {
                             new InstanceKey("default", "DB", "db-2"),
                             InstanceOverrides.NONE.withStatus(ServiceInstanceStatus.OUT_OF_SERVICE),
                             Integer.MAX_VALUE),
+                    new RegistryCommand.CancelAsOf(
+                            new InstanceKey("default", "DB", "db-3"),
+                            "client",
+                            7,
+                            Integer.MAX_VALUE),
                     new RegistryCommand.FreezeSlots(1, Set.of(3, 7)));
 
     static final GoldenFormat<WriteReply> REPLY =

@@ -7,6 +7,8 @@ import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.SortedMap;
 
 /// A piece of a slot's state on its way to another raft group.
@@ -20,6 +22,10 @@ public sealed interface MovedItem {
             implements MovedItem {}
 
     @Tag(3)
-    record Retained(InstanceKey key, InstanceOverrides overrides, long expiresMs)
+    record Retained(
+            InstanceKey key,
+            InstanceOverrides overrides,
+            long expiresMs,
+            @Nullable InstanceTombstone tombstone)
             implements MovedItem {}
 }

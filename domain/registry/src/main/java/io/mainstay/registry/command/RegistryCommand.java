@@ -64,9 +64,17 @@ public sealed interface RegistryCommand {
     record Cancel(InstanceKey key) implements RegistryCommand {}
 
     /// Like [Cancel], but keeps an instance that `holder` has changed after its timestamp `stampMs`.
+    /// Otherwise leaves an [InstanceTombstone] for `retentionMs`, even if the instance is unknown.
     @Tag(21)
     @Since(FormatLevel.V0_4)
-    record CancelAsOf(InstanceKey key, String holder, long stampMs) implements RegistryCommand {}
+    record CancelAsOf(InstanceKey key, String holder, long stampMs, int retentionMs)
+            implements RegistryCommand {}
+
+    /// Like [Evict], and leaves an [InstanceTombstone] for `retentionMs`.
+    @Tag(22)
+    @Since(FormatLevel.V0_4)
+    record EvictDrained(InstanceKey key, long registration, int retentionMs)
+            implements RegistryCommand {}
 
     /// Removes an instance whose lease expired.
     ///
@@ -177,6 +185,7 @@ public sealed interface RegistryCommand {
             case RegisterIf each -> ServiceName.of(each.registration.key());
             case Cancel each -> ServiceName.of(each.key);
             case CancelAsOf each -> ServiceName.of(each.key);
+            case EvictDrained each -> ServiceName.of(each.key);
             case Evict each -> ServiceName.of(each.key);
             case Override each -> ServiceName.of(each.key);
             case ClearOverride each -> ServiceName.of(each.key);

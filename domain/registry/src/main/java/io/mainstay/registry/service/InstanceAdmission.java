@@ -71,6 +71,14 @@ final class InstanceAdmission {
         admit(InstanceSize.ofRetained(key, overrides), done, change);
     }
 
+    /// A cancel is never rejected. It grows the registry only if the instance is unknown.
+    boolean hasRoomForTombstone(InstanceKey key) {
+        return views.instance(key).isPresent()
+                || (shards.excess() == null
+                        && memory.excessWith(InstanceSize.ofRetained(key, InstanceOverrides.NONE))
+                                == null);
+    }
+
     private void admit(long growth, Consumer<Result<Long>> done, Change change) {
         String excess =
                 growth > 0 && shards.excess() instanceof String elsewhere

@@ -9,7 +9,9 @@ import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.OverrideRetention;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.shard.RegistryShards;
@@ -23,6 +25,8 @@ import java.util.function.Consumer;
 
 /// Proposes the registry's commands to the raft group of their service. Thread-safe.
 final class RegistryProposer {
+    private static final int TOMBSTONE_RETENTION_MS = 600_000;
+
     private final RegistryGroups groups;
     private final RegistryShards shards;
     private final RegistryViews views;
@@ -62,22 +66,35 @@ final class RegistryProposer {
     }
 
     /// Only Nacos instances retain overrides, and their clients send no timestamps.
-    RegistryCommand cancellation(InstanceKey key, String holder, long stampMs) {
+    RegistryCommand cancellation(
+            InstanceKey key, String holder, long stampMs, boolean leavesTombstone) {
         int retentionMs = retentionMs(key, false);
         if (retentionMs > 0) {
             return new RegistryCommand.RemoveRetaining(key, Long.MAX_VALUE, retentionMs);
         }
         return stampMs > 0 && acceptsFormatLevel(FormatLevel.V0_4)
-                ? new RegistryCommand.CancelAsOf(key, holder, stampMs)
+                ? new RegistryCommand.CancelAsOf(
+                        key, holder, stampMs, leavesTombstone ? TOMBSTONE_RETENTION_MS : 0)
                 : new RegistryCommand.Cancel(key);
     }
 
     /// Does not check for overrides, because one may be committed ahead of the eviction.
     RegistryCommand eviction(InstanceKey key, long registration) {
+        if (views.instance(key).filter(RegistryProposer::isDrained).isPresent()
+                && acceptsFormatLevel(FormatLevel.V0_4)) {
+            return new RegistryCommand.EvictDrained(key, registration, TOMBSTONE_RETENTION_MS);
+        }
         int retentionMs = retentionMs(key, true);
         return retentionMs == 0
                 ? new RegistryCommand.Evict(key, registration)
                 : new RegistryCommand.RemoveRetaining(key, registration, retentionMs);
+    }
+
+    /// Only streaming clients drain. A Eureka instance also has a timestamp, but is its own holder.
+    private static boolean isDrained(RegisteredInstance instance) {
+        return instance.ownerStatus() == ServiceInstanceStatus.OUT_OF_SERVICE
+                && instance.ownerStampMs() > 0
+                && !instance.holder().equals(instance.key().instanceId());
     }
 
     /// Only a leader's proposal is accepted, and the next call retries a failure.

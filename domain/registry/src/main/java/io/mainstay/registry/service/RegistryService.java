@@ -330,7 +330,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public void cancelAsOf(
             InstanceKey key, String holder, long stampMs, Consumer<Result<Long>> done) {
         if (!provisional.cancel(key, isKnown(ReadScope.of(key)), done)) {
-            proposer.submit(key, proposer.cancellation(key, holder, stampMs), true, done);
+            boolean leavesTombstone = stampMs > 0 && admission.hasRoomForTombstone(key);
+            proposer.submit(
+                    key, proposer.cancellation(key, holder, stampMs, leavesTombstone), true, done);
         }
     }
 

@@ -17,6 +17,7 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.command.InstanceTombstone;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Amend;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
@@ -141,6 +142,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                             registerIf(offset, timeMs, conditional);
                     case Cancel(InstanceKey key) -> cancel(offset, timeMs, key);
                     case RegistryCommand.CancelAsOf cancel -> cancelAsOf(offset, timeMs, cancel);
+                    case RegistryCommand.EvictDrained evict -> evictDrained(offset, timeMs, evict);
                     case Evict(InstanceKey key, long registration) ->
                             evict(offset, timeMs, key, registration);
                     case Override(InstanceKey key, ServiceInstanceStatus status) ->
@@ -192,6 +194,17 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                     Result.Kind.INVALID,
                     "Instance %s is persistent; deregister it first.".formatted(before.key()));
         }
+        if (store.retained.findTombstone(registration.key(), timeMs)
+                        instanceof InstanceTombstone tombstone
+                && tombstone.supersedes(registration)) {
+            return new Result.Rejected<>(
+                    RegistryConflict.STALE,
+                    "Registration rejected: its client removed %s at %d, after this change (%d)."
+                            .formatted(
+                                    registration.key(),
+                                    tombstone.stampMs(),
+                                    registration.ownerStampMs()));
+        }
         RegisteredInstance after = registered(before, registration, offset, timeMs);
         store.retained.remove(registration.key());
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);
@@ -229,11 +242,31 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     private Result<Long> cancelAsOf(long offset, long timeMs, RegistryCommand.CancelAsOf command) {
         RegisteredInstance current = find(command.key());
-        return current != null
-                        && current.holder().equals(command.holder())
-                        && current.ownerStampMs() > command.stampMs()
-                ? new Result.Applied<>(current.revision())
-                : cancel(offset, timeMs, command.key());
+        if (current != null
+                && current.holder().equals(command.holder())
+                && current.ownerStampMs() > command.stampMs()) {
+            return new Result.Applied<>(current.revision());
+        }
+        store.retained.putTombstone(
+                command.key(),
+                new InstanceTombstone(command.holder(), command.stampMs()),
+                timeMs,
+                command.retentionMs());
+        return cancel(offset, timeMs, command.key());
+    }
+
+    private Result<Long> evictDrained(
+            long offset, long timeMs, RegistryCommand.EvictDrained command) {
+        RegisteredInstance before = find(command.key());
+        Result<Long> result = evict(offset, timeMs, command.key(), command.registration());
+        if (before != null && result.isApplied()) {
+            store.retained.putTombstone(
+                    command.key(),
+                    new InstanceTombstone(before.holder(), before.ownerStampMs()),
+                    timeMs,
+                    command.retentionMs());
+        }
+        return result;
     }
 
     private Result<Long> evict(long offset, long timeMs, InstanceKey key, long registration) {

@@ -6,6 +6,8 @@ import io.mainstay.common.memory.HeapSize;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.ServiceName;
+import io.mainstay.registry.command.InstanceTombstone;
+import io.mainstay.registry.command.MovedItem;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,18 +18,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ObjLongConsumer;
 
-/// The overrides of instances that are not registered, until they register or the overrides expire.
-/// Confined to the apply thread.
+/// The overrides or tombstones of instances that are not registered, until they register or the
+/// rows expire. Confined to the apply thread.
 final class RetainedOverrideTable {
 
     /// The objects of a row, with its entries in both indexes.
     private static final int ROW_BYTES = 280;
 
     private static final int METADATA_ENTRY_BYTES = 40;
+    private static final int TOMBSTONE_BYTES = 32;
 
     @Encoded
-    record Row(InstanceKey key, InstanceOverrides overrides, long expiresMs) {
+    record Row(
+            InstanceKey key,
+            InstanceOverrides overrides,
+            long expiresMs,
+            @Nullable InstanceTombstone tombstone) {
         static final FieldCodec<Row> CODEC = FieldCodec.of(Row.class);
+
+        Row(InstanceKey key, InstanceOverrides overrides, long expiresMs) {
+            this(key, overrides, expiresMs, null);
+        }
+
+        static Row of(MovedItem.Retained moved) {
+            return new Row(moved.key(), moved.overrides(), moved.expiresMs(), moved.tombstone());
+        }
+
+        long heapBytes() {
+            return RetainedOverrideTable.heapBytes(key, overrides)
+                    + (tombstone == null ? 0 : TOMBSTONE_BYTES + HeapSize.of(tombstone.holder()));
+        }
     }
 
     private final TreeMap<InstanceKey, Row> byKey = new TreeMap<>();
@@ -41,7 +61,24 @@ final class RetainedOverrideTable {
 
     @Nullable InstanceOverrides find(InstanceKey key, long timeMs) {
         Row row = byKey.get(key);
-        return row == null || row.expiresMs <= timeMs ? null : row.overrides;
+        return row == null || row.expiresMs <= timeMs || row.tombstone != null
+                ? null
+                : row.overrides;
+    }
+
+    @Nullable InstanceTombstone findTombstone(InstanceKey key, long timeMs) {
+        Row row = byKey.get(key);
+        return row == null || row.expiresMs <= timeMs ? null : row.tombstone;
+    }
+
+    /// Replaces neither overrides nor a later tombstone of the same client.
+    void putTombstone(InstanceKey key, InstanceTombstone tombstone, long timeMs, int retentionMs) {
+        InstanceTombstone present = findTombstone(key, timeMs);
+        if (retentionMs > 0
+                && find(key, timeMs) == null
+                && (present == null || !present.isAfter(tombstone.holder(), tombstone.stampMs()))) {
+            put(new Row(key, InstanceOverrides.NONE, timeMs + retentionMs, tombstone));
+        }
     }
 
     /// Remembers a service whose last instance has left. Overrides can be set for it meanwhile.
@@ -60,10 +97,12 @@ final class RetainedOverrideTable {
 
     void put(Row row) {
         remove(row.key);
-        if (!row.overrides.equals(InstanceOverrides.NONE) || row.key.instanceId().isEmpty()) {
+        if (!row.overrides.equals(InstanceOverrides.NONE)
+                || row.tombstone != null
+                || row.key.instanceId().isEmpty()) {
             byKey.put(row.key, row);
             byExpiry.add(row);
-            onHeapChange.accept(ServiceName.of(row.key), heapBytes(row.key, row.overrides));
+            onHeapChange.accept(ServiceName.of(row.key), row.heapBytes());
         }
     }
 
@@ -71,7 +110,7 @@ final class RetainedOverrideTable {
         Row row = byKey.remove(key);
         if (row != null) {
             byExpiry.remove(row);
-            onHeapChange.accept(ServiceName.of(key), -heapBytes(key, row.overrides));
+            onHeapChange.accept(ServiceName.of(key), -row.heapBytes());
         }
     }
 

@@ -113,7 +113,10 @@ public final class SlotStore {
                         row ->
                                 items.add(
                                         new MovedItem.Retained(
-                                                row.key(), row.overrides(), row.expiresMs())));
+                                                row.key(),
+                                                row.overrides(),
+                                                row.expiresMs(),
+                                                row.tombstone())));
         int to = from;
         for (long bytes = 0; to < items.size() && bytes < PAGE_BYTES; to++) {
             bytes += sizeOf(items.get(to));
@@ -125,8 +128,7 @@ public final class SlotStore {
         return switch (item) {
             case MovedItem.Instance moved -> InstanceSize.of(moved.instance(), null);
             case MovedItem.Settings moved -> InstanceSize.ofSettings(moved.name(), moved.entries());
-            case MovedItem.Retained moved ->
-                    InstanceSize.ofRetained(moved.key(), moved.overrides());
+            case MovedItem.Retained moved -> RetainedOverrideTable.Row.of(moved).heapBytes();
         };
     }
 
@@ -173,9 +175,7 @@ public final class SlotStore {
             case MovedItem.Settings moved ->
                     store.settings = store.settings.with(moved.name(), moved.entries());
             case MovedItem.Retained moved ->
-                    store.retained.put(
-                            new RetainedOverrideTable.Row(
-                                    moved.key(), moved.overrides(), moved.expiresMs()));
+                    store.retained.put(RetainedOverrideTable.Row.of(moved));
         }
     }
 

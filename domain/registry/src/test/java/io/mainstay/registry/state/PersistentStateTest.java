@@ -18,6 +18,7 @@ import io.mainstay.registry.view.RegistryViews;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -216,5 +217,24 @@ class PersistentStateTest {
                         .reply();
         machine.publish(offset);
         return outcome;
+    }
+
+    @Test
+    void tombstoneRejectsOnlyEarlierRegistrationsOfItsClientUntilItExpires() {
+        InstanceRegistration late = LEASED.drained(15);
+        apply(new RegistryCommand.CancelAsOf(KEY, late.holder(), 20, 100));
+        apply(new RegistryCommand.CancelAsOf(KEY, late.holder(), 10, 100));
+        assertThat(apply(new RegistryCommand.Register(late)).isApplied()).isFalse();
+        assertThat(machine.heapBytes()).isPositive();
+
+        offset += 100;
+        apply(new RegistryCommand.ExpireOverrides());
+        assertThat(machine.heapBytes()).isZero();
+
+        for (InstanceRegistration other :
+                List.of(LEASED, LEASED.drained(20), RegistryTestData.heldBy("other", late))) {
+            apply(new RegistryCommand.CancelAsOf(KEY, late.holder(), 20, 100));
+            assertThat(apply(new RegistryCommand.Register(other)).isApplied()).isTrue();
+        }
     }
 }

@@ -99,7 +99,10 @@ class RegistryMachineTest {
                                         || said == ServiceInstanceStatus.OUT_OF_SERVICE;
                         statuses.put(key, questioned ? overrides.getOrDefault(key, said) : said);
                     }
-                    case Cancel _, RegistryCommand.CancelAsOf _, Evict _ -> {
+                    case Cancel _,
+                            RegistryCommand.CancelAsOf _,
+                            RegistryCommand.EvictDrained _,
+                            Evict _ -> {
                         registrations.remove(key);
                         statuses.remove(key);
                         overrides.remove(key);

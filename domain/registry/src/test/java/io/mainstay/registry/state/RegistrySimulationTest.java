@@ -71,7 +71,7 @@ class RegistrySimulationTest {
                     RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(8));
             ServiceInstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
             InstanceOverrides overrides = InstanceOverrides.NONE.withStatus(status);
-            return switch (random.nextInt(22)) {
+            return switch (random.nextInt(26)) {
                 case 0 -> new Cancel(key);
                 case 1 -> new Evict(key, random.nextLong(2_000));
                 case 2 -> new RegistryCommand.Override(key, status);
@@ -107,6 +107,16 @@ class RegistrySimulationTest {
                 case 15 ->
                         new RegistryCommand.RetainOverrides(key, overrides, random.nextInt(5_000));
                 case 16 -> new RegistryCommand.ExpireOverrides();
+                case 17 ->
+                        new RegistryCommand.CancelAsOf(
+                                key, key.instanceId(), random.nextInt(9), random.nextInt(5_000));
+                case 18 ->
+                        new RegistryCommand.EvictDrained(
+                                key, Long.MAX_VALUE, random.nextInt(5_000));
+                case 19, 20 ->
+                        new Register(
+                                RegistryTestData.registration(
+                                        key, status, LEASE, random.nextInt(9)));
                 default -> new Register(RegistryTestData.registration(key, status, LEASE));
             };
         }

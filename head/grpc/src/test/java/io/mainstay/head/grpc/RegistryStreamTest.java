@@ -354,6 +354,28 @@ class RegistryStreamTest {
         }
     }
 
+    @Test
+    void lateRegistrationDoesNotRestoreACancelledOrDrainedInstance() throws Exception {
+        InstanceKey key = new InstanceKey("default", "ORDERS", "a");
+        try (GrpcRegistryTestClient abandoned = client();
+                GrpcRegistryTestClient current = client()) {
+            abandoned.hello("owner");
+            current.hello("owner");
+            zoneAfterRegistering(current, "east", 10);
+            awaitDone(current, cancelAt(20));
+            assertThat(registerAt(abandoned, "east", 10)).isNotEqualTo(Result.Code.DONE);
+
+            zoneAfterRegistering(current, "east", 30);
+            ClientFrame.Builder drain = ClientFrame.newBuilder();
+            drain.getDrainBuilder().setChangedAtMs(40);
+            awaitDone(current, drain);
+            current.halfClose();
+            await().until(() -> node.registry.instance(key).isEmpty());
+            assertThat(registerAt(abandoned, "east", 30)).isNotEqualTo(Result.Code.DONE);
+            assertThat(node.registry.instance(key)).isEmpty();
+        }
+    }
+
     private static ClientFrame.Builder cancelAt(long changedAtMs) {
         ClientFrame.Builder frame = ClientFrame.newBuilder();
         frame.getCancelBuilder()
@@ -370,14 +392,18 @@ class RegistryStreamTest {
                 .isEqualTo(Result.Code.DONE);
     }
 
-    private String zoneAfterRegistering(
+    private static Result.Code registerAt(
             GrpcRegistryTestClient client, String zone, long changedAtMs) throws Exception {
         ClientFrame.Builder frame =
                 GrpcRegistryTestClient.registration("orders", "a", zone, Map.of(), changedAtMs);
         frame.getRegisterBuilder().setChangedAtMs(changedAtMs);
         client.send(frame);
-        assertThat(client.next(ServerFrame::hasResult, ServerFrame::getResult).getCode())
-                .isEqualTo(Result.Code.DONE);
+        return client.next(ServerFrame::hasResult, ServerFrame::getResult).getCode();
+    }
+
+    private String zoneAfterRegistering(
+            GrpcRegistryTestClient client, String zone, long changedAtMs) throws Exception {
+        assertThat(registerAt(client, zone, changedAtMs)).isEqualTo(Result.Code.DONE);
         return node.registry
                 .instance(new InstanceKey("default", "ORDERS", "a"))
                 .orElseThrow()
