@@ -1,5 +1,6 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.GlobalCors;
 
 import java.util.HashMap;
@@ -49,8 +50,18 @@ final class SpringSettingsBinder {
                             + "|globalfilter\\.(localresponsecache|\\w+cachedbody)\\.enabled"
                             + "|\\w+headersfilter\\..+|formfilter\\.enabled|forwardedbyenabled"
                             + "|streaming\\w+|failonroutedefinitionerror|routefiltercacheenabled"
-                            + "|useframeworkretryfilter|loadbalancer\\.use404"
+                            + "|useframeworkretryfilter"
                             + "|discovery\\.locator\\.routeidprefix|redisratelimiter\\.\\w+header");
+
+    /// Implemented, but release 0.3.0 accepted any value. So an invalid one only gets a note.
+    private static final Pattern LENIENT_FLAGS =
+            Pattern.compile(
+                    "x?forwarded(requestheadersfilter)?\\.enabled|loadbalancer\\.use404"
+                            + "|xforwarded(requestheadersfilter)?\\.(for|host|port|proto|prefix)(enabled|append)");
+
+    private static final Pattern LIMITER_HEADERS =
+            Pattern.compile(
+                    "redisratelimiter\\.(remaining|replenishrate|burstcapacity|requestedtokens)header");
 
     /// Flags that are on by default and cannot be turned off here.
     private static final Pattern ALWAYS_ON =
@@ -160,6 +171,11 @@ final class SpringSettingsBinder {
                         leaf.line(), leaf.key() + ": this setting takes a single value");
             }
             put(key, leaf);
+        } else if (LENIENT_FLAGS.matcher(name).matches()) {
+            bindLenientFlag(key, leaf);
+        } else if (LIMITER_HEADERS.matcher(name).matches()
+                && HeaderFields.isValidName(leaf.value())) {
+            settings.put(key, leaf.value());
         } else if (HARMLESS.matcher(name).matches()) {
             diagnostics.ignored(leaf);
         } else if (ALWAYS_ON.matcher(name).matches()) {
@@ -173,6 +189,17 @@ final class SpringSettingsBinder {
             put("httpclient.response-timeout", leaf);
         } else {
             diagnostics.unsupported(leaf, advice(name));
+        }
+    }
+
+    /// Stores the keys of the Web MVC gateway under the names of the WebFlux gateway.
+    private void bindLenientFlag(String key, PropertyNode leaf) {
+        if (leaf.value().matches("(?i)true|false|on|off|yes|no|[01]")) {
+            settings.put(
+                    key.replaceFirst("(?i)[-_]?request[-_]?headers[-_]?filter", ""),
+                    String.valueOf(leaf.flag(false)));
+        } else {
+            diagnostics.ignored(leaf);
         }
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.gateway.filter;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
@@ -25,6 +26,10 @@ final class RateLimitFilter implements RouteFilter {
     private final boolean denyEmptyKey;
     private final int emptyKeyStatus;
     private final boolean includeHeaders;
+    private final String remainingHeader;
+    private final String rateHeader;
+    private final String burstHeader;
+    private final String tokensHeader;
 
     /// Whether the limit applies across all nodes of the cluster.
     private final boolean shared;
@@ -96,6 +101,11 @@ final class RateLimitFilter implements RouteFilter {
             throw args.invalid("whenAway", whenUnavailable, "local, allow, deny");
         }
         this.includeHeaders = settings.flag(redis + "include-headers", true);
+        this.remainingHeader = header(settings, "remaining-header", "X-RateLimit-Remaining");
+        this.rateHeader = header(settings, "replenish-rate-header", "X-RateLimit-Replenish-Rate");
+        this.burstHeader = header(settings, "burst-capacity-header", "X-RateLimit-Burst-Capacity");
+        this.tokensHeader =
+                header(settings, "requested-tokens-header", "X-RateLimit-Requested-Tokens");
         args.rejectUnknown();
     }
 
@@ -107,6 +117,11 @@ final class RateLimitFilter implements RouteFilter {
                         "redis-rate-limiter.burstCapacity",
                         "keyResolver"),
                 settings);
+    }
+
+    private static String header(PlanSettings settings, String key, String defaultName) {
+        String name = settings.text("redis-rate-limiter." + key, defaultName);
+        return HeaderFields.isValidName(name) ? name : defaultName;
     }
 
     private static long setting(PlanSettings settings, String key, long defaultValue)
@@ -165,11 +180,10 @@ final class RateLimitFilter implements RouteFilter {
                 context.services().rateLimiter().takeTokens(bucket, rate, burst, tokens);
         if (includeHeaders) {
             context.extraResponseHeaders()
-                    .add("X-RateLimit-Remaining", Long.toString(decision.remaining()));
-            context.extraResponseHeaders().add("X-RateLimit-Replenish-Rate", Long.toString(rate));
-            context.extraResponseHeaders().add("X-RateLimit-Burst-Capacity", Long.toString(burst));
-            context.extraResponseHeaders()
-                    .add("X-RateLimit-Requested-Tokens", Long.toString(tokens));
+                    .add(remainingHeader, Long.toString(decision.remaining()));
+            context.extraResponseHeaders().add(rateHeader, Long.toString(rate));
+            context.extraResponseHeaders().add(burstHeader, Long.toString(burst));
+            context.extraResponseHeaders().add(tokensHeader, Long.toString(tokens));
             RateLimitHeaders.add(
                     context.extraResponseHeaders(),
                     burst / tokens,

@@ -33,6 +33,7 @@ public final class Router {
     private final RouteIndex index = new RouteIndex();
     private final PlanSettings settings;
     private final @Nullable Pattern trustedProxies;
+    private final ForwardedHeaderPolicy forwardedHeaders;
     private final RoutePriority.LoadShedding shedding;
     private final GlobalCors cors;
     private final boolean hasCache;
@@ -56,6 +57,7 @@ public final class Router {
         this.routes = List.copyOf(routes);
         this.settings = settings;
         this.trustedProxies = trustedProxies;
+        this.forwardedHeaders = ForwardedHeaderPolicy.of(settings);
         this.shedding = shedding;
         this.cors = cors;
         this.builder = builder;
@@ -107,6 +109,10 @@ public final class Router {
     /// that a service receives.
     public boolean hasTrustedProxies() {
         return trustedProxies != null;
+    }
+
+    public ForwardedHeaderPolicy forwardedHeaders() {
+        return forwardedHeaders;
     }
 
     /// Returns the first route whose predicates all match, and adds its captured variables to the

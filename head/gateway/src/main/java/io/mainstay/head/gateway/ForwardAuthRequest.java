@@ -7,6 +7,7 @@ import io.mainstay.gateway.filter.ForwardAuthFilter;
 import io.mainstay.gateway.filter.ForwardAuthFilter.Decision;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.route.ForwardedHeaderPolicy;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
@@ -89,7 +90,11 @@ final class ForwardAuthRequest implements UpstreamDispatcher.ResponseHandler {
         if (filter.describesRequest()) {
             subrequest.certificate(original.certificate());
             ForwardedHeaders.save(original.fields()).forEach(fields::add);
-            ForwardedHeaders.write(subrequest, exchange.router(), exchange.client());
+            ForwardedHeaders.write(
+                    subrequest,
+                    exchange.router(),
+                    ForwardedHeaderPolicy.DEFAULT,
+                    exchange.client());
             // It has the client's port, which would make a cache entry for each connection.
             fields.remove("forwarded");
             fields.add("X-Forwarded-Method", original.method());

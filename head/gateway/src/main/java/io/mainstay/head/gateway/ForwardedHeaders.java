@@ -2,6 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.route.ForwardedHeaderPolicy;
 import io.mainstay.gateway.route.Router;
 
 import java.util.ArrayList;
@@ -25,12 +26,19 @@ final class ForwardedHeaders {
 
     private ForwardedHeaders() {}
 
-    static void write(GatewayRequest request, Router router, DownstreamClient from) {
+    static void write(
+            GatewayRequest request,
+            Router router,
+            ForwardedHeaderPolicy policy,
+            DownstreamClient from) {
         String client = from.address();
         HeaderFields fields = request.fields();
         boolean trusted = router.isTrustedProxy(client);
-        if (!trusted) {
-            for (String name : NAMES) {
+        for (String name : NAMES) {
+            if (!trusted
+                    || !(name.equals("forwarded")
+                            ? policy.sendsForwarded()
+                            : policy.sendsXForwarded())) {
                 fields.remove(name);
             }
         }
@@ -41,22 +49,22 @@ final class ForwardedHeaders {
         String defaultPort = request.secure() ? "443" : "80";
         String port = hasPort ? host.substring(colon + 1) : defaultPort;
         String proto = request.secure() ? "https" : "http";
-        append(fields, trusted, "X-Forwarded-For", client);
-        append(fields, trusted, "X-Forwarded-Proto", proto);
+        put(fields, policy.client(), trusted, "X-Forwarded-For", client);
+        put(fields, policy.proto(), trusted, "X-Forwarded-Proto", proto);
         for (String earlierPath : request.earlierPaths()) {
             String prefix = strippedPrefix(earlierPath, request.path());
             if (!prefix.isEmpty()) {
                 // An untrusted client's values are already removed.
-                append(fields, true, "X-Forwarded-Prefix", prefix);
+                put(fields, policy.prefix(), true, "X-Forwarded-Prefix", prefix);
             }
         }
-        append(fields, trusted, "X-Forwarded-Port", port);
+        put(fields, policy.port(), trusted, "X-Forwarded-Port", port);
         String forwardedHost =
                 hasPort && port.equals(defaultPort) ? host.substring(0, colon) : host;
         if (!forwardedHost.isEmpty()) {
-            append(fields, trusted, "X-Forwarded-Host", forwardedHost);
+            put(fields, policy.host(), trusted, "X-Forwarded-Host", forwardedHost);
         }
-        if (router.hasTrustedProxies()) {
+        if (router.hasTrustedProxies() && policy.sendsForwarded()) {
             fields.add(
                     "Forwarded",
                     "proto=%s;host=%s;for=\"%s\""
@@ -98,6 +106,19 @@ final class ForwardedHeaders {
 
     private static String withoutTrailingSlash(String path) {
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    private static void put(
+            HeaderFields fields,
+            ForwardedHeaderPolicy.Mode mode,
+            boolean trusted,
+            String name,
+            String value) {
+        switch (mode) {
+            case APPEND -> append(fields, trusted, name, value);
+            case REPLACE -> fields.set(name, value);
+            case KEEP, REMOVE -> {}
+        }
     }
 
     private static void append(HeaderFields fields, boolean trusted, String name, String value) {

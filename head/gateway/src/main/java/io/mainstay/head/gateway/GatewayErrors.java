@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.route.Router;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,13 @@ final class GatewayErrors {
     }
 
     /// @param target the service, with the instance if one was tried
-    static DirectResponse of(UpstreamFailure failure, String target, String routeId) {
+    static DirectResponse of(
+            UpstreamFailure failure, Router router, String target, String routeId) {
+        boolean isNotFound =
+                failure.cause() == UpstreamFailure.Cause.NO_INSTANCE
+                        && router.settings().flag("loadbalancer.use404", false);
         return of(
-                failure.cause().status(),
+                isNotFound ? 404 : failure.cause().status(),
                 failure.cause().code(),
                 target + " " + failure.message(),
                 routeId);

@@ -410,9 +410,9 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
         respondLocally(
                 current == null
-                        ? GatewayErrors.of(failure, "", "")
+                        ? GatewayErrors.of(failure, router, "", "")
                         : GatewayErrors.of(
-                                failure, current.describeTarget(), current.route().id()));
+                                failure, router, current.describeTarget(), current.route().id()));
     }
 
     /// Sends a response that the gateway generated itself.

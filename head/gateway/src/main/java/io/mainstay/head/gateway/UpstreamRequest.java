@@ -90,7 +90,7 @@ final class UpstreamRequest {
         }
         String host = call.preservesHost() ? request.host() : "";
         savedForwarded = route.breaker() == null ? null : ForwardedHeaders.save(request.fields());
-        ForwardedHeaders.write(request, router, client);
+        ForwardedHeaders.write(request, router, router.forwardedHeaders(), client);
         request.fields().remove("host");
         mirror(route, call);
         List<InstanceSelection> selections = call.selections();

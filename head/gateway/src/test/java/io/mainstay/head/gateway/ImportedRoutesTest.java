@@ -255,6 +255,50 @@ class ImportedRoutesTest {
     }
 
     @Test
+    void forwardedHeadersFollowTheirFlags() throws IOException {
+        String file =
+                """
+                spring.cloud.gateway:
+                  trusted-proxies: .*
+                  forwarded.enabled: false
+                  routes: [{uri: "${A}", predicates: [Path=/api/*], filters: [StripPrefix=1]}]
+                  %s
+                """;
+        String[] hop = {
+            "X-Forwarded-For: 192.0.2.7", "X-Forwarded-Proto: https", "Forwarded: for=a"
+        };
+        load(
+                file.formatted(
+                        "x-forwarded: {for-append: false, protoEnabled: false, prefix-enabled: false, port-enabled: maybe}"));
+        assertThat(get("/api/x", hop)).isEqualTo("A /x");
+        assertThat(a.heads().getLast().lines().filter(line -> line.contains("Forwarded")))
+                .containsExactlyInAnyOrder(
+                        "X-Forwarded-For: 127.0.0.1",
+                        "X-Forwarded-Proto: https",
+                        "X-Forwarded-Port: 80",
+                        "X-Forwarded-Host: shop.example");
+
+        load(file.formatted("x-forwarded-request-headers-filter.enabled: false"));
+        assertThat(get("/api/x", hop)).isEqualTo("A /x");
+        assertThat(a.heads().getLast()).doesNotContain("Forwarded");
+    }
+
+    @Test
+    void use404AndTheHeaderNamesOfTheRateLimiterApply() throws IOException {
+        load(
+                """
+                spring.cloud.gateway:
+                  loadbalancer.use404: true
+                  redis-rate-limiter.remaining-header: X-Left
+                  routes:
+                  - {uri: "lb://absent", predicates: [Path=/absent]}
+                  - {uri: "${A}", predicates: [Path=/a], filters: ['RequestRateLimiter=1, 9, address']}
+                """);
+        assertThat(send("GET", "/absent")).startsWith("HTTP/1.1 404").contains("no-instance");
+        assertThat(send("GET", "/a")).contains("X-Left: 8").doesNotContain("X-RateLimit-Remaining");
+    }
+
+    @Test
     void zuulStripsOnlyWhatPrecedesAWildcard() throws IOException {
         load(
                 """
