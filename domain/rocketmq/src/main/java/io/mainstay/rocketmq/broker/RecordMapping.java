@@ -31,11 +31,24 @@ public final class RecordMapping {
     private static final String BORN_HOST = "rocketmq.born-host";
     private static final String FLAG = "rocketmq.flag";
     private static final String RETRIES = "rocketmq.retries";
+
+    /// The number of a record's headers, including its key, that are not valid as properties.
+    private static final String OMITTED = "mainstay.omitted-headers";
+
+    private static final int NOT_ADDED = -1;
     private static final Set<String> RESERVED = Set.of(BORN_TIME, BORN_HOST, FLAG, RETRIES);
 
     /// The properties that the broker adds, with the max length at which they do not count towards [Message#MAX_PROPERTY_BYTES].
     private static final Map<String, Integer> ADDED =
-            Map.of(Message.RETRY_TOPIC, 255, Message.ORIGIN_ID, 128, Message.UNIQUE_KEY, 128);
+            Map.of(
+                    Message.RETRY_TOPIC,
+                    255,
+                    Message.ORIGIN_ID,
+                    128,
+                    Message.UNIQUE_KEY,
+                    128,
+                    OMITTED,
+                    10);
 
     private RecordMapping() {}
 
@@ -117,6 +130,7 @@ public final class RecordMapping {
         int flag = 0;
         int retries = 0;
         int room = Message.MAX_PROPERTY_BYTES;
+        int omitted = 0;
         for (Header header : record.headers()) {
             if (header.value() instanceof byte[] value) {
                 switch (header.name()) {
@@ -126,14 +140,25 @@ public final class RecordMapping {
                     case FLAG -> flag = (int) number(value, 0);
                     case RETRIES ->
                             retries = Math.clamp(number(value, 0), 0, Integer.MAX_VALUE - 1);
-                    default -> room -= put(properties, header.name(), value, room);
+                    default -> {
+                        int bytes = put(properties, header.name(), value, room);
+                        if (bytes == NOT_ADDED) {
+                            omitted++;
+                        } else {
+                            room -= bytes;
+                        }
+                    }
                 }
             }
         }
         if (record.key() instanceof byte[] key
                 && !properties.containsKey(Message.KEYS)
-                && !properties.containsKey(Message.SHARDING_KEY)) {
-            put(properties, Message.KEYS, key, room);
+                && !properties.containsKey(Message.SHARDING_KEY)
+                && put(properties, Message.KEYS, key, room) == NOT_ADDED) {
+            omitted++;
+        }
+        if (omitted > 0) {
+            properties.put(OMITTED, Integer.toString(omitted));
         }
         long id = place.toLong();
         properties.computeIfAbsent(
@@ -149,10 +174,11 @@ public final class RecordMapping {
                 new Message(body, properties, flag, bornMs, bornHost, retries));
     }
 
-    /// Adds a property if it fits, and returns the bytes that it takes. A value that is not text becomes Base64.
+    /// Adds a property if it fits, and returns the bytes that it takes, or [#NOT_ADDED]. A value
+    /// that is not text becomes Base64.
     private static int put(Map<String, String> properties, String name, byte[] value, int room) {
         if (!isValidName(name) || value.length > Message.MAX_PROPERTY_BYTES) {
-            return 0;
+            return NOT_ADDED;
         }
         String text = new String(value, UTF_8);
         boolean isBinary =
@@ -164,7 +190,7 @@ public final class RecordMapping {
         }
         int bytes = countedBytes(name, isBinary ? text.length() : value.length);
         if (bytes > room) {
-            return 0;
+            return NOT_ADDED;
         }
         properties.put(name, text);
         return bytes;

@@ -58,7 +58,8 @@ class RecordMappingTest {
                         .message();
 
         assertThat(message.properties())
-                .containsOnlyKeys("binary", "KEYS", "UNIQ_KEY")
+                .containsOnlyKeys("binary", "KEYS", "UNIQ_KEY", "mainstay.omitted-headers")
+                .containsEntry("mainstay.omitted-headers", "2")
                 .containsEntry("binary", "Ag==")
                 .containsEntry("KEYS", "/w==");
         assertThat(message.retries()).isZero();

@@ -39,7 +39,8 @@ final class MessageQueryHandlers {
                         request.number("beginTimestamp"),
                         request.number("endTimestamp"),
                         request.integer("maxNum"));
-        if (lookup.isExpired() && found.searchedToMs() instanceof Long reachedMs) {
+        boolean isExpired = lookup.isExpired();
+        if (isExpired && found.searchedToMs() instanceof Long reachedMs) {
             // Clients show neither an error nor that a result is partial.
             LOG.warn(
                     "A RocketMQ lookup by key timed out in topic '{}', and may miss messages before {}: repeat it when the key index has caught up",
@@ -60,10 +61,17 @@ final class MessageQueryHandlers {
                 ResponseCode.SUCCESS,
                 Map.of(
                         "indexLastUpdateTimestamp",
-                        String.valueOf(call.admin().clock().wallMs()),
+                        String.valueOf(
+                                indexedToMs(found, isExpired, call.admin().clock().wallMs())),
                         "indexLastUpdatePhyoffset",
                         "0"),
                 call.encode(found.messages().reversed()));
+    }
+
+    /// Returns the time up to which the result is complete. A search runs from the newest message
+    /// back, so one that timed out has no such time.
+    static long indexedToMs(MessageLookup.Result found, boolean isExpired, long nowMs) {
+        return isExpired && found.searchedToMs() != null ? 0 : nowMs;
     }
 
     static RemotingCommand findById(AdminCall call) {
