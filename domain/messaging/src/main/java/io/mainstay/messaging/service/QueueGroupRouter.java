@@ -91,10 +91,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                         kind,
                         localQueues,
                         new QueueLeaderLocator(
-                                hosted,
-                                cluster,
-                                () -> topology.get().view(),
-                                localQueues::hasDeliveryLimits),
+                                hosted, cluster, topology, localQueues::hasDeliveryLimits),
                         () -> cluster.isSingleNode() ? Set.of() : cluster.all().get(),
                         timeout,
                         platform);

@@ -4,32 +4,39 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
-import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Locates the leaders of raft groups with queues, including groups that have no replica on this
 /// node.
 final class QueueLeaderLocator implements QueueClusterView {
 
+    private static final Logger LOG = LoggerFactory.getLogger(QueueLeaderLocator.class);
+
     private final HostedQueueGroups hosted;
     private final MessagingClusterView nodes;
-    private final Supplier<TopologyView> topology;
+    private final Supplier<Topology> topology;
     private final BooleanSupplier hasDeliveryLimits;
     private final AtomicInteger roundRobin = new AtomicInteger();
 
     QueueLeaderLocator(
             HostedQueueGroups hosted,
             MessagingClusterView nodes,
-            Supplier<TopologyView> topology,
+            Supplier<Topology> topology,
             BooleanSupplier hasDeliveryLimits) {
         this.hasDeliveryLimits = hasDeliveryLimits;
         this.hosted = hosted;
@@ -73,12 +80,12 @@ final class QueueLeaderLocator implements QueueClusterView {
 
     @Override
     public long revision() {
-        return topology.get().revision();
+        return topology.get().view().revision();
     }
 
     @Override
     public boolean hasQueue(long id) {
-        return topology.get().queue(id) != null;
+        return topology.get().view().queue(id) != null;
     }
 
     @Override
@@ -92,5 +99,37 @@ final class QueueLeaderLocator implements QueueClusterView {
     @Override
     public boolean supportsGetUpTo() {
         return hasDeliveryLimits.getAsBoolean();
+    }
+
+    @Override
+    public boolean canChangeTopology() {
+        GroupDirectory directory = nodes.directory();
+        return directory == null || directory.leader(GroupKind.META.id(1)) >= 0;
+    }
+
+    @Override
+    public List<Long> queuesOf(int group) {
+        return topology.get().view().vhosts().stream()
+                .flatMap(vhost -> vhost.queues().stream())
+                .filter(queue -> queue.group() == group)
+                .map(QueueView::id)
+                .toList();
+    }
+
+    @Override
+    public void deleteLostQueue(long id, Consumer<Boolean> done) {
+        QueueView queue = topology.get().view().queue(id);
+        if (queue == null) {
+            done.accept(true);
+            return;
+        }
+        LOG.warn(
+                "Deleting non-durable queue '{}' in vhost '{}': a message cannot reach its node",
+                queue.name(),
+                queue.vhost());
+        var _ =
+                topology.get()
+                        .change(new TopologyChange.DeleteQueue(queue.vhost(), queue.name(), id))
+                        .thenAccept(outcome -> done.accept(outcome.isApplied()));
     }
 }

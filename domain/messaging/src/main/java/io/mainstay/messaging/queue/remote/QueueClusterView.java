@@ -4,6 +4,9 @@ import io.mainstay.messaging.queue.leader.QueueDispatcher;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /// This node's view of the other nodes and of the topology. It may be slightly stale. Any thread.
 public interface QueueClusterView {
 
@@ -30,5 +33,22 @@ public interface QueueClusterView {
     /// Whether all nodes know [SessionRequest.GetUpTo].
     default boolean supportsGetUpTo() {
         return false;
+    }
+
+    /// Whether the topology's raft group has a leader that this node reaches.
+    default boolean canChangeTopology() {
+        return false;
+    }
+
+    /// Returns the ids of a raft group's queues.
+    default List<Long> queuesOf(int group) {
+        return List.of();
+    }
+
+    /// Deletes a queue whose node is down.
+    ///
+    /// @param done receives whether the queue is gone, on any thread
+    default void deleteLostQueue(long id, Consumer<Boolean> done) {
+        done.accept(false);
     }
 }

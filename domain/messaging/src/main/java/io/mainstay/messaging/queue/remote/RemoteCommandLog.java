@@ -1,7 +1,6 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
@@ -14,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /// Forwards publish proposals to a raft group's leader, which may be another node. Thread-safe.
 ///
@@ -21,6 +21,9 @@ import java.util.List;
 /// numbers. The state machine applies each only once, and never before an earlier one; see
 /// [io.mainstay.messaging.queue.command.QueueCommand.Numbered].
 final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener {
+
+    private static final ProposalOutcome NO_LEADER =
+            new ProposalOutcome.Unknown("timed out waiting for a leader of the queue's raft group");
 
     /// Its monitor guards all state here, so that a channel that opens sees all proposals. Never
     /// held while a completion runs.
@@ -52,6 +55,9 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         /// The call number of the latest attempt. Responses to earlier attempts are ignored.
         long call;
 
+        /// The target queues, once their node is lost.
+        @Nullable Set<Long> targets;
+
         PendingProposal(Proposal proposal, long newestQueue) {
             this.proposal = proposal;
             this.newestQueue = newestQueue;
@@ -77,7 +83,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             }
         }
         if (rejected) {
-            proposal.completion().onComplete(leaderlessOutcome(proposal));
+            proposal.completion().onComplete(NO_LEADER);
         }
     }
 
@@ -210,11 +216,16 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
     @Override
     public void onLeaderTimeout() {
         List<PendingProposal> expired;
+        boolean isLost;
         synchronized (channel) {
             if (channel.isOpen()) {
                 return;
             }
-            timedOut = true;
+            isLost = manager.isLost(channel);
+            timedOut = !isLost && manager.hasTimedOut(channel);
+            if (!timedOut && !(isLost && deleteTargets())) {
+                return;
+            }
             expired = new ArrayList<>(inFlight);
             inFlight.clear();
             // Some of these proposals may be in the log, or may still reach it.
@@ -222,17 +233,27 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             lastNumber = 0;
         }
         expired.forEach(
-                item -> item.proposal.completion().onComplete(leaderlessOutcome(item.proposal)));
+                item ->
+                        item.proposal
+                                .completion()
+                                .onComplete(isLost ? dropped(item.proposal) : NO_LEADER));
     }
 
-    /// Queues of an in-memory group are lost with their node, so messages for them are dropped and
-    /// confirmed.
-    private ProposalOutcome leaderlessOutcome(Proposal proposal) {
-        if (GroupKind.SCRATCH.has(channel.group)) {
-            return new ProposalOutcome.Applied(
-                    -1, Collections.nCopies(proposal.count(), PublishReply.STORED));
+    /// Returns whether all queues of the proposals in flight have left the topology.
+    private boolean deleteTargets() {
+        boolean areGone = true;
+        for (PendingProposal item : inFlight) {
+            if (item.targets == null) {
+                item.targets = manager.lostQueues.targetsOf(channel.group, item.proposal);
+            }
+            areGone &= manager.lostQueues.delete(item.targets);
         }
-        return new ProposalOutcome.Unknown(
-                "timed out waiting for a leader of the queue's raft group");
+        return areGone;
+    }
+
+    /// The state machine also confirms a message whose queue has been deleted.
+    private static ProposalOutcome dropped(Proposal proposal) {
+        return new ProposalOutcome.Applied(
+                -1, Collections.nCopies(proposal.count(), PublishReply.STORED));
     }
 }

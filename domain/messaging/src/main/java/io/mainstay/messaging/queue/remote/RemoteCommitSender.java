@@ -8,13 +8,12 @@ import io.mainstay.messaging.queue.leader.CommitResult;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// Sends transactions to the remote leader of a raft group.
-///
-/// @param revision supplies this node's topology revision
-record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
+record RemoteCommitSender(LeaderChannel channel, RemoteSessionManager manager)
         implements CommitSequencer.Transport {
 
     @Override
@@ -31,7 +30,19 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
                     }
                     onResult.accept(result);
                 },
-                () -> onResult.accept(CommitResult.FAILED));
+                () -> {
+                    deleteLostTargets(step);
+                    onResult.accept(CommitResult.FAILED);
+                });
+    }
+
+    /// Otherwise every retry of the transaction would fail until the node returns.
+    private void deleteLostTargets(CommitSequencer.Step step) {
+        if (manager.isLost(channel)) {
+            Set<Long> queues = new TreeSet<>();
+            step.messages().forEach(each -> LostQueueDeleter.addTargets(each.targets(), queues));
+            manager.lostQueues.delete(queues);
+        }
     }
 
     private SessionRequest toRequest(long call, CommitSequencer.Step step, Numbered numbered) {
@@ -48,7 +59,7 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
                                                         item.message(), item.targets()))
                                 .toList(),
                         step.settles().stream().map(RemoteCommitSender::toRequest).toList(),
-                        revision.getAsLong());
+                        manager.revision());
         return step.role() instanceof CommitRole role
                 ? new SessionRequest.CommitPhase(role, commit)
                 : commit;

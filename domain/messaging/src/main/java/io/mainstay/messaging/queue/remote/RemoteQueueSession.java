@@ -67,7 +67,7 @@ final class RemoteQueueSession
         this.executor = executor;
         this.unackedGets = new UnackedGets<>(manager::hasQueue, ClientUnacked::new);
         this.channel = new LeaderChannel(manager, group, executor, this);
-        this.commitSender = new RemoteCommitSender(channel, manager::revision);
+        this.commitSender = new RemoteCommitSender(channel, manager);
         this.commits = new CommitSequencer(commitSender, manager::nextId, this::onCommitted);
     }
 

@@ -32,8 +32,7 @@ public final class RemoteSessionManager {
     /// The session id of node-level requests.
     static final long NODE_SESSION = 0;
 
-    /// The time after which an unreachable node's exclusive and non-durable queues count as lost.
-    private static final long NODE_LOST_TIMEOUT_MS = 3_000;
+    final LostQueueDeleter lostQueues;
 
     private final SessionLink link;
     private final QueueClusterView cluster;
@@ -92,6 +91,7 @@ public final class RemoteSessionManager {
         this.cluster = cluster;
         this.lastId = new AtomicLong((random >>> 2) + 1);
         this.nowMs = nowMs;
+        this.lostQueues = new LostQueueDeleter(cluster, nowMs);
         this.leaderTimeoutMs = leaderTimeoutMs;
     }
 
@@ -251,6 +251,15 @@ public final class RemoteSessionManager {
         return since == null ? 0 : Math.max(1, nowMs() - since);
     }
 
+    boolean hasTimedOut(LeaderChannel channel) {
+        return waitedMs(channel) >= leaderTimeoutMs;
+    }
+
+    /// See [LostQueueDeleter#isLost].
+    boolean isLost(LeaderChannel channel) {
+        return lostQueues.isLost(channel.group, waitedMs(channel));
+    }
+
     /// Returns whether the next [#tick] has work.
     public boolean hasPendingWork() {
         return !awaitingLeader.isEmpty() || !retries.isEmpty() || !disconnectedNodes.isEmpty();
@@ -265,12 +274,13 @@ public final class RemoteSessionManager {
         if (awaitingLeader.isEmpty()) {
             return;
         }
+        lostQueues.tick();
         awaitingLeader.forEach(
                 (channel, since) -> {
                     long cutoffMs =
                             nowMs()
                                     - (GroupKind.SCRATCH.has(channel.group)
-                                            ? NODE_LOST_TIMEOUT_MS
+                                            ? LostQueueDeleter.NODE_LOST_TIMEOUT_MS
                                             : leaderTimeoutMs);
                     if (channel.isOpen()) {
                         return;
