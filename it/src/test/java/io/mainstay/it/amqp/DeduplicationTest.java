@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
@@ -71,6 +72,21 @@ class DeduplicationTest {
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(AmqpTestContext.drain(channel, queue))
                 .containsExactly("orders 1", "orders 100000", "orders 2");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void transactionWithTooManyPublishersFails(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.channel();
+        String queue = amqp.queue(channel);
+        channel.txSelect();
+        for (int i = 0; i < 21_000; i++) {
+            publish(channel, "", queue, "p" + i, 1);
+        }
+        assertThatThrownBy(channel::txCommit)
+                .rootCause()
+                .hasMessageContaining("partial tx completion");
+        assertThat(AmqpTestContext.readyCount(amqp.channel(), queue)).isZero();
     }
 
     @Test

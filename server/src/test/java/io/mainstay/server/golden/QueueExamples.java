@@ -5,6 +5,7 @@ import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.ParkingMarker;
+import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -25,6 +26,11 @@ final class QueueExamples {
                             "outbox",
                             PublishId.withGapTracking("outbox", 10_000).sequence(),
                             new QueueCommand.Publish(0, 14, 4, -1, new long[] {9, 0})),
+                    new QueueCommand.Once(
+                            "mqtt",
+                            1,
+                            new QueueCommand.Publish(
+                                    0, 14, 4, -1, PinningMarker.append(new long[] {9, 0}))),
                     new QueueCommand.Annotate(
                             9,
                             0,

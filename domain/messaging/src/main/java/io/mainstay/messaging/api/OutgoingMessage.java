@@ -55,7 +55,8 @@ public interface OutgoingMessage {
 
     /// Whether the message belongs to a run: those that a session publishes to one raft group until
     /// its next flush. A run is one log entry, so no message of it fails while a later one is stored.
-    /// The publisher keeps a run of several messages within [#MAX_RUN_BYTES].
+    /// The publisher keeps a run of several messages within [#MAX_RUN_BYTES]. Queues never
+    /// forget its [#publishId], so only the broker itself may publish runs.
     default boolean isInRun() {
         return false;
     }

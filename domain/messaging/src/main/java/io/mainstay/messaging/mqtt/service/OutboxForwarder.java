@@ -29,6 +29,9 @@ final class OutboxForwarder {
 
     private static final int MAX_ROUTED_TARGETS = 200_000;
 
+    /// The pairs that may follow the targets of a publish command.
+    private static final int MARKERS = 2;
+
     private static final class Message {
         final MqttOutbox.Entry entry;
         Runnable waiter = () -> {};
@@ -48,7 +51,7 @@ final class OutboxForwarder {
             MqttApplicationMessage content = message.entry.message();
             return 2L * content.weight()
                     - content.payload().length
-                    + QueueCommandCodec.publishHeaderBytes(queues.size());
+                    + QueueCommandCodec.publishHeaderBytes(queues.size() + MARKERS);
         }
     }
 

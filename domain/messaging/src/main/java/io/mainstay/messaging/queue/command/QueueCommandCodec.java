@@ -75,8 +75,8 @@ public final class QueueCommandCodec {
     public static final int NUMBERED_VERSION = FormatLevel.CLUSTERS;
 
     /// The maximum number of targets in one publish command. A message with more needs several
-    /// commands. One more is left for a [ParkingMarker].
-    public static final int MAX_TARGETS = 32_766;
+    /// commands. Two more are left for a [PinningMarker] and a [ParkingMarker].
+    public static final int MAX_TARGETS = 32_765;
 
     /// The maximum number of longs in one settle or return command. Many such commands fit in one
     /// proposal.
@@ -200,6 +200,7 @@ public final class QueueCommandCodec {
             case Publish publish -> version(publish.targets());
             case PublishChunked publish -> version(publish.targets());
             case Once once when once.id().tracksGaps() -> GAP_TRACKING_VERSION;
+            case Once once -> version(once.publish());
             case Annotate _ -> FormatLevel.V0_4;
             case Guard _ -> FormatLevel.V0_3;
             case Numbered _ -> NUMBERED_VERSION;
@@ -211,6 +212,9 @@ public final class QueueCommandCodec {
     public static int version(long[] targets) {
         if (ParkingMarker.isIn(targets)) {
             return ParkingMarker.LEVEL;
+        }
+        if (PinningMarker.isIn(targets)) {
+            return PinningMarker.LEVEL;
         }
         return DelayStart.of(targets) == DelayStart.NONE ? VERSION : DelayStart.LEVEL;
     }

@@ -19,8 +19,10 @@ import io.mainstay.messaging.queue.state.PublishReply;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -135,7 +137,7 @@ final class QueueCommitStep {
         long[] space = neededSpace(countsAcks);
         if (isStrict || tracksGaps() || space.length > 0 && isAtomic) {
             prefix.add(
-                    new QueueCommand.Guard((ownsAcked || !isStrict) && !hasForgottenId(), space));
+                    new QueueCommand.Guard((ownsAcked || !isStrict) && !hasUntrackableId(), space));
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
         if (role != null) {
@@ -206,11 +208,18 @@ final class QueueCommitStep {
         return false;
     }
 
-    private boolean hasForgottenId() {
+    /// Whether a message is too old to deduplicate, or its publisher cannot be tracked.
+    private boolean hasUntrackableId() {
+        Set<Map.Entry<Long, String>> added = new HashSet<>();
         for (TargetedMessage each : messages) {
             if (each.message().publishId() instanceof PublishId id) {
                 for (int i = 0; i < each.targets().length; i += 2) {
-                    if (dispatcher.isForgotten(each.targets()[i], id)) {
+                    long queue = each.targets()[i];
+                    boolean isNew =
+                            dispatcher.isNewPublisher(queue, id)
+                                    && added.add(Map.entry(queue, id.publisher()));
+                    if (dispatcher.isForgotten(queue, id)
+                            || (isNew && !dispatcher.hasRoomForPublishers(queue, added.size()))) {
                         return true;
                     }
                 }

@@ -171,6 +171,14 @@ public final class QueueDispatcher {
         return machine.isForgotten(queue, id);
     }
 
+    boolean isNewPublisher(long queue, PublishId id) {
+        return machine.isNewPublisher(queue, id);
+    }
+
+    boolean hasRoomForPublishers(long queue, int count) {
+        return machine.hasRoomForPublishers(queue, count, nowMs());
+    }
+
     boolean hasStored(long queue, PublishId id) {
         return machine.hasStored(queue, id);
     }

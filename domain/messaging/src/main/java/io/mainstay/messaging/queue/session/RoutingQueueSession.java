@@ -16,6 +16,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.ParkingMarker;
+import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.DowngradedMessage;
@@ -151,6 +152,11 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         GroupRoute route = route(group);
         route.unflushed = true;
         long[] targets = PublishTargets.of(queues, message.priority(), delayStartMs);
+        if (message.isInRun()
+                && queues.getFirst().type() != QueueView.Type.DELAYED
+                && groups.formatLevel() >= PinningMarker.LEVEL) {
+            targets = PinningMarker.append(targets);
+        }
         if ((message.handoffId() == null ? message.parksIfFull() : message.dropsIfFull())
                 && queues.getFirst().type() != QueueView.Type.DELAYED
                 && groups.formatLevel() >= ParkingMarker.LEVEL) {

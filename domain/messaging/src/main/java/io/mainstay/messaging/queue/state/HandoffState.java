@@ -20,7 +20,8 @@ public final class HandoffState {
     /// target counts older ones as stored.
     public static final int WINDOW = SequenceWindow.SIZE;
 
-    final PublishDeduplicator received = new PublishDeduplicator();
+    /// Has a window for each queue beyond its limit, so that a wide fan-out does not evict itself.
+    final PublishDeduplicator received = new PublishDeduplicator(1);
 
     /// By source and key. No inner map is empty.
     private final TreeMap<Long, TreeMap<Long, BeginHandoff>> pending = new TreeMap<>();

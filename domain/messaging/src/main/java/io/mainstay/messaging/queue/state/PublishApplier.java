@@ -5,6 +5,7 @@ import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.command.ParkingMarker;
+import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.KeepRejected;
@@ -34,7 +35,14 @@ final class PublishApplier {
     private boolean isGuarded;
 
     /// The id of an idempotent publish, and the windows that deduplicate it.
-    record MessageId(PublishDeduplicator windows, PublishId id) {}
+    record MessageId(PublishDeduplicator windows, PublishId id) {
+
+        /// Whether the queue could not tell this message, or its retry, from a duplicate.
+        boolean isUntrackable(long queue, long timeMs) {
+            return windows.isForgotten(queue, id)
+                    || (windows.needsRoom(queue, id) && !windows.hasRoom(queue, 1, timeMs));
+        }
+    }
 
     PublishApplier(
             Map<Long, QueueState> queues,
@@ -142,7 +150,7 @@ final class PublishApplier {
             if (once != null
                     && !isGuarded
                     && !isDecided
-                    && once.windows().isForgotten(targets[i], once.id())) {
+                    && once.isUntrackable(targets[i], timeMs)) {
                 allStored = false;
                 continue;
             }
@@ -168,7 +176,7 @@ final class PublishApplier {
                 continue;
             }
             if (fits || parks) {
-                recordSequence(queue.id, once, timeMs);
+                recordSequence(queue.id, publish, once, timeMs);
             } else {
                 allStored = false;
             }
@@ -224,9 +232,10 @@ final class PublishApplier {
     }
 
     /// Records that the queue has the message, so that a retry is detected as a duplicate.
-    private void recordSequence(long queue, @Nullable MessageId once, long timeMs) {
+    private void recordSequence(
+            long queue, Publish publish, @Nullable MessageId once, long timeMs) {
         if (once != null) {
-            once.windows().add(queue, once.id(), timeMs);
+            once.windows().add(queue, once.id(), PinningMarker.isIn(publish.targets()), timeMs);
         }
     }
 
@@ -255,7 +264,7 @@ final class PublishApplier {
         delayed.add(
                 new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
         changes.onExchangeChanged(id, delayed);
-        recordSequence(id, once, timeMs);
+        recordSequence(id, publish, once, timeMs);
         return 1;
     }
 }

@@ -6,17 +6,20 @@ import io.mainstay.messaging.message.PublishId;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
+import java.util.List;
+import java.util.SequencedCollection;
 
 /// Deduplicates idempotent publishes, with one [SequenceWindow] per queue and publisher. Replicated
 /// state, so the windows are always consistent with the queues' contents.
 ///
-/// A window is evicted after [#IDLE_TIMEOUT_MS] of log time without a publish. If there are too
-/// many windows, the least recently used one is evicted. After an eviction, a retried message is
-/// stored again.
+/// After the eviction of a window, a retried message is stored again. Windows are of three kinds,
+/// which never evict each other. Only the first exists below format level 6.
+///
+/// - A *plain* window is evicted after [#IDLE_TIMEOUT_MS] of log time without a publish, or as the
+///   least recently used of too many.
+/// - That of an *application*, which [tracks gaps][PublishId#tracksGaps], also stays for at least
+///   [#MIN_RETENTION_MS]. New publishers are rejected if that leaves no [room][#hasRoom].
+/// - A *pinned* window stays with its queue.
 final class PublishDeduplicator {
 
     static final int MAX_PUBLISHERS_PER_QUEUE = 1_024;
@@ -29,13 +32,29 @@ final class PublishDeduplicator {
     /// The limit for all windows together. Each gap takes up to 48 bytes of heap.
     static final int MAX_GAPS = 32_768;
 
-    /// The least recently used window first.
-    private final LinkedHashSet<SequenceWindow> all = new LinkedHashSet<>();
+    static final long MIN_RETENTION_MS = 10 * 60 * 1_000;
 
-    /// The windows by queue and publisher, the least recently used first.
-    private final Map<Long, LinkedHashMap<String, SequenceWindow>> byQueue = new HashMap<>();
+    /// The room beyond [#MAX_PUBLISHERS] for queues below their own limit, so that one queue cannot
+    /// lock the others out.
+    static final int RESERVED_PUBLISHERS = 4_096;
 
+    /// MQTT's outbox is the only pinned publisher. It has a new name if its state was lost.
+    private static final int MAX_PINNED_PER_QUEUE = 2;
+
+    private static final int TRACKS_GAPS = 1;
+    private static final int PINNED = 2;
+
+    private final SequenceWindowTable plain = new SequenceWindowTable();
+    private final SequenceWindowTable applications = new SequenceWindowTable();
+    private final SequenceWindowTable pinned = new SequenceWindowTable();
+    private final List<SequenceWindowTable> tables = List.of(plain, applications, pinned);
+    private final int extraPerQueue;
     private int gapCount;
+
+    /// @param extraPerQueue the plain windows that each queue adds to [#MAX_PUBLISHERS]
+    PublishDeduplicator(int extraPerQueue) {
+        this.extraPerQueue = extraPerQueue;
+    }
 
     /// Returns whether the queue has already stored the message.
     boolean has(long queue, PublishId id) {
@@ -52,22 +71,46 @@ final class PublishDeduplicator {
                 && window.isForgotten(id.number());
     }
 
+    /// Whether the id is an application's that the queue has no window for.
+    boolean needsRoom(long queue, PublishId id) {
+        return id.tracksGaps() && window(queue, id.publisher()) == null;
+    }
+
+    /// Whether `count` more windows of applications fit, the last of them for `queue`.
+    boolean hasRoom(long queue, int count, long timeMs) {
+        // The queue's first window is exempt, so that a fan-out of any width fits.
+        int own = applications.of(queue).size();
+        int max = MAX_PUBLISHERS + (own < MAX_PUBLISHERS_PER_QUEUE ? RESERVED_PUBLISHERS : 0);
+        int excess = applications.all().size() - applications.queueCount() + count - max;
+        return excess <= 0
+                || (own == 0 && count == 1)
+                || applications.all().stream()
+                                .limit(excess)
+                                .takeWhile(window -> timeMs - window.usedMs >= MIN_RETENTION_MS)
+                                .count()
+                        == excess;
+    }
+
     /// Records that the queue has stored the message.
-    void add(long queue, PublishId id, long timeMs) {
-        String publisher = id.publisher();
-        SequenceWindow window = window(queue, publisher);
+    void add(long queue, PublishId id, boolean pins, long timeMs) {
+        SequenceWindow window = window(queue, id.publisher());
+        SequenceWindowTable before = window == null ? null : tableOf(window);
         if (window == null) {
-            evict(queue, timeMs);
-            window = new SequenceWindow(queue, publisher);
-            insert(window);
-        } else {
-            all.addLast(window);
-            windowsOf(queue).putLast(publisher, window);
+            window = new SequenceWindow(queue, id.publisher());
         }
         window.usedMs = timeMs;
+        window.isPinned |= pins;
         if (id.tracksGaps()) {
             window.trackGaps();
         }
+        SequenceWindowTable table = tableOf(window);
+        if (table != before) {
+            if (before != null) {
+                before.remove(window);
+            }
+            evict(table, queue, timeMs);
+        }
+        table.addLast(window);
         gapCount -= window.gapCount();
         window.add(id.number());
         gapCount += window.gapCount();
@@ -80,7 +123,7 @@ final class PublishDeduplicator {
     private void trimGaps() {
         for (int max = MAX_GAPS / 2; gapCount > MAX_GAPS / 4 * 3; max /= 2) {
             gapCount = 0;
-            for (SequenceWindow window : all) {
+            for (SequenceWindow window : all()) {
                 if (window.gaps != null) {
                     window.gaps.trimTo(max);
                 }
@@ -90,82 +133,86 @@ final class PublishDeduplicator {
     }
 
     private @Nullable SequenceWindow window(long queue, String publisher) {
-        LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.get(queue);
-        return queueWindows == null ? null : queueWindows.get(publisher);
-    }
-
-    private LinkedHashMap<String, SequenceWindow> windowsOf(long queue) {
-        return byQueue.computeIfAbsent(queue, id -> new LinkedHashMap<>());
-    }
-
-    private void insert(SequenceWindow window) {
-        all.add(window);
-        windowsOf(window.queue).put(window.publisher, window);
-    }
-
-    private void evict(long queue, long timeMs) {
-        while (!all.isEmpty()
-                && (all.size() >= MAX_PUBLISHERS
-                        || timeMs - all.getFirst().usedMs >= IDLE_TIMEOUT_MS)) {
-            remove(all.getFirst());
+        for (SequenceWindowTable table : tables) {
+            if (table.find(queue, publisher) instanceof SequenceWindow window) {
+                return window;
+            }
         }
-        LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.get(queue);
-        if (queueWindows != null && queueWindows.size() >= MAX_PUBLISHERS_PER_QUEUE) {
-            remove(queueWindows.firstEntry().getValue());
+        return null;
+    }
+
+    private SequenceWindowTable tableOf(SequenceWindow window) {
+        if (window.isPinned) {
+            return pinned;
+        }
+        return window.gaps == null ? plain : applications;
+    }
+
+    private List<SequenceWindow> all() {
+        return tables.stream().flatMap(table -> table.all().stream()).toList();
+    }
+
+    /// Makes room for one more window of the queue.
+    private void evict(SequenceWindowTable table, long queue, long timeMs) {
+        if (table == pinned) {
+            trim(table.of(queue), MAX_PINNED_PER_QUEUE, Long.MAX_VALUE);
+            return;
+        }
+        long usedUpToMs = table == applications ? timeMs - MIN_RETENTION_MS : Long.MAX_VALUE;
+        trim(table.all(), MAX_PUBLISHERS + extraPerQueue * table.queueCount(), usedUpToMs);
+        trim(table.all(), 1, timeMs - IDLE_TIMEOUT_MS);
+        trim(table.of(queue), MAX_PUBLISHERS_PER_QUEUE, usedUpToMs);
+        if (table == applications) {
+            // The leader checks each transaction alone, so concurrent ones can exceed the room.
+            trim(table.all(), 2 * MAX_PUBLISHERS + table.queueCount(), Long.MAX_VALUE);
         }
     }
 
-    private void remove(SequenceWindow window) {
-        all.remove(window);
-        gapCount -= window.gapCount();
-        LinkedHashMap<String, SequenceWindow> queueWindows = windowsOf(window.queue);
-        queueWindows.remove(window.publisher);
-        if (queueWindows.isEmpty()) {
-            byQueue.remove(window.queue);
+    /// Evicts the oldest windows until fewer than `limit` remain, but none that was used later.
+    private void trim(SequencedCollection<SequenceWindow> windows, int limit, long usedUpToMs) {
+        while (windows.size() >= limit && windows.getFirst().usedMs <= usedUpToMs) {
+            SequenceWindow oldest = windows.getFirst();
+            tableOf(oldest).remove(oldest);
+            gapCount -= oldest.gapCount();
         }
     }
 
     /// Removes the windows of a deleted queue.
     void removeQueue(long queue) {
-        LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.remove(queue);
-        if (queueWindows != null) {
-            queueWindows.values().forEach(all::remove);
-            gapCount -= queueWindows.values().stream().mapToInt(SequenceWindow::gapCount).sum();
-        }
+        tables.forEach(table -> trim(table.of(queue), 1, Long.MAX_VALUE));
     }
 
     boolean isEmpty() {
-        return all.isEmpty();
+        return plain.all().isEmpty() && hasOnlyPlainWindows();
     }
 
     void clear() {
         gapCount = 0;
-        all.clear();
-        byQueue.clear();
+        tables.forEach(SequenceWindowTable::clear);
     }
 
     /// ```
-    /// count | for each window, least recently used first: queue, name length, name (padded to longs), usedMs, highest, bits
+    /// count | for each window, by kind and least recently used first: queue, name length, name (padded to longs), usedMs, highest, bits
     /// ```
     void write(QueueSnapshot.Writer out) {
-        out.put(all.size());
-        for (SequenceWindow window : all) {
+        out.put(all().size());
+        for (SequenceWindow window : all()) {
             out.put(window.queue);
             out.putBytes(window.publisher.getBytes(StandardCharsets.UTF_8));
             window.write(out);
         }
     }
 
-    boolean tracksGaps() {
-        return all.stream().anyMatch(window -> window.gaps != null);
+    boolean hasOnlyPlainWindows() {
+        return applications.all().isEmpty() && pinned.all().isEmpty();
     }
 
     /// ```
-    /// for each window, in the same order: whether it tracks gaps, and if so its SequenceGaps
+    /// for each window, in the same order: TRACKS_GAPS | PINNED, and its SequenceGaps if any
     /// ```
     void writeGaps(QueueSnapshot.Writer out) {
-        for (SequenceWindow window : all) {
-            out.put(window.gaps == null ? 0 : 1);
+        for (SequenceWindow window : all()) {
+            out.put((window.gaps == null ? 0 : TRACKS_GAPS) | (window.isPinned ? PINNED : 0));
             if (window.gaps != null) {
                 window.gaps.write(out);
             }
@@ -173,8 +220,12 @@ final class PublishDeduplicator {
     }
 
     void readGaps(StoredInput in) {
-        for (SequenceWindow window : all) {
-            window.gaps = in.getLong() == 0 ? null : SequenceGaps.read(in);
+        for (SequenceWindow window : all()) {
+            long flags = in.getLong();
+            plain.remove(window);
+            window.isPinned = (flags & PINNED) != 0;
+            window.gaps = (flags & TRACKS_GAPS) == 0 ? null : SequenceGaps.read(in);
+            tableOf(window).addLast(window);
             gapCount += window.gapCount();
         }
     }
@@ -186,7 +237,7 @@ final class PublishDeduplicator {
             SequenceWindow window =
                     new SequenceWindow(queue, new String(name, StandardCharsets.UTF_8));
             window.read(in);
-            insert(window);
+            plain.addLast(window);
         }
     }
 }

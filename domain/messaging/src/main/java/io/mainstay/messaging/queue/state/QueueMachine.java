@@ -75,7 +75,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     private final ChunkedBodyIndex chunkedBodies = new ChunkedBodyIndex();
     private final QueueTransactionState transactions = new QueueTransactionState();
-    private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
+    private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator(0);
     private final ProposalDeduplicator proposalDeduplicator = new ProposalDeduplicator();
     private final HandoffState handoffs = new HandoffState();
     private final PublishApplier publishes =
@@ -177,6 +177,16 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// Whether the queue rejects this id, because it is too old to deduplicate. Apply thread only.
     public boolean isForgotten(long queue, PublishId id) {
         return publishDeduplicator.isForgotten(queue, id);
+    }
+
+    /// See [PublishDeduplicator#needsRoom].
+    public boolean isNewPublisher(long queue, PublishId id) {
+        return publishDeduplicator.needsRoom(queue, id);
+    }
+
+    /// See [PublishDeduplicator#hasRoom].
+    public boolean hasRoomForPublishers(long queue, int count, long timeMs) {
+        return publishDeduplicator.hasRoom(queue, count, timeMs);
     }
 
     /// Apply thread only.

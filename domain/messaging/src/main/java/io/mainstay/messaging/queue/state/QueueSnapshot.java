@@ -63,7 +63,7 @@ final class QueueSnapshot {
             QueueTransactionState transactions,
             PublishDeduplicator publishes) {
         if (transactions.hasTwoPhaseState()
-                || publishes.tracksGaps()
+                || !publishes.hasOnlyPlainWindows()
                 || queues.stream()
                         .anyMatch(
                                 queue ->

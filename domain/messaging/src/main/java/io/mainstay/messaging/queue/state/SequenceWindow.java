@@ -23,6 +23,7 @@ final class SequenceWindow {
     final long queue;
     final String publisher;
     long usedMs;
+    boolean isPinned;
     private long highest;
 
     /// `null` unless gaps are tracked.

@@ -52,6 +52,8 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     /// The number of commands in each proposal.
     final List<Integer> proposalSizes = new ArrayList<>();
 
+    int lastProposalLevel;
+
     /// The callbacks of pending deletions. Running one completes its deletion.
     final List<Runnable> pendingDeletions = new ArrayList<>();
 
@@ -120,6 +122,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     @Override
     public void propose(Proposal proposal) {
         proposalSizes.add(proposal.count());
+        lastProposalLevel = proposal.level();
         proposal.completion()
                 .onComplete(
                         new ProposalOutcome.Rejected(

@@ -6,6 +6,8 @@ import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.PublishId;
+import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.ingress.RunMessage;
 
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,26 @@ class PublishRunTest {
 
         assertThat(group.proposalSizes).containsExactly(1, 1, 3);
         assertThat(outbox.pendingBytes()).isZero();
+    }
+
+    @Test
+    void onlyARunPinsItsPublisher() {
+        QueueSession session = group.open();
+        OutgoingMessage message =
+                new ComposedMessage(
+                        "",
+                        "orders",
+                        MessageProperties.NONE,
+                        new byte[1],
+                        -1,
+                        new PublishId("p", 1));
+        publish(session, message);
+        session.flush();
+        assertThat(group.lastProposalLevel).isLessThan(PinningMarker.LEVEL);
+
+        publish(session, new RunMessage(message));
+        session.flush();
+        assertThat(group.lastProposalLevel).isEqualTo(PinningMarker.LEVEL);
     }
 
     private void publish(QueueSession session, OutgoingMessage message) {

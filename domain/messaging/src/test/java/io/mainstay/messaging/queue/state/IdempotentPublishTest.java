@@ -2,8 +2,11 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.command.ParkingMarker;
+import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
@@ -159,6 +162,66 @@ class IdempotentPublishTest {
         publish(QUEUE, "third", 1, PublishDeduplicator.IDLE_TIMEOUT_MS);
         publish(QUEUE, "p", 1, PublishDeduplicator.IDLE_TIMEOUT_MS);
         assertThat(queue().messages()).isEqualTo(4);
+    }
+
+    @Test
+    void newApplicationIsRejectedInsteadOfEvictingARecentOne() {
+        open(-1);
+        for (int i = 0; i <= PublishDeduplicator.MAX_PUBLISHERS; i++) {
+            publishTracked("p" + i, 1);
+            publish(QUEUE, "producer" + i, 1, 0);
+        }
+        machine = copy();
+        assertThat(publishTracked("new", 1)).isEqualTo(PublishReply.REJECTED);
+        assertThat(publishTracked("p0", 1)).isEqualTo(PublishReply.STORED);
+        assertThat(queue().duplicates()).isEqualTo(1);
+
+        long tracked = PublishId.withGapTracking("new", 1).sequence();
+        machine.apply(0, 0, new QueueCommand.Open(100, -1, -1));
+        assertThat(
+                        List.of(
+                                publish(100, "a", tracked, 0),
+                                publish(100, "b", tracked, 0),
+                                publish(
+                                        QUEUE,
+                                        "new",
+                                        tracked,
+                                        PublishDeduplicator.MIN_RETENTION_MS)))
+                .containsOnly(PublishReply.STORED);
+    }
+
+    @Test
+    void handoffToMoreQueuesThanTheLimitIsStoredOnce() {
+        long[] targets = new long[2 * (PublishDeduplicator.MAX_PUBLISHERS + 1)];
+        for (int i = 0; i < targets.length; i += 2) {
+            targets[i] = QUEUE + i;
+            machine.apply(0, 0, new QueueCommand.Open(targets[i], -1, -1));
+        }
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            machine.apply(
+                    0,
+                    0,
+                    new QueueCommand.Handoff(
+                            new HandoffId(1, 1),
+                            new Publish(1_000L * attempt, 100, 10, -1, targets)));
+        }
+        assertThat(queue().messages()).isEqualTo(1);
+    }
+
+    @Test
+    void pinnedPublisherIsNeverEvicted() {
+        open(-1);
+        publish(QUEUE, "mqtt", 1, 0);
+        long[] targets = ParkingMarker.append(PinningMarker.append(new long[] {QUEUE, 0}));
+        machine.apply(0, 0, new Once("mqtt", 2, new Publish(address + 500, 100, 10, -1, targets)));
+        machine = copy();
+        long laterMs = PublishDeduplicator.IDLE_TIMEOUT_MS;
+        for (int i = 0; i <= PublishDeduplicator.MAX_PUBLISHERS_PER_QUEUE; i++) {
+            publish(QUEUE, "p" + i, 1, laterMs);
+        }
+        publish(QUEUE, "mqtt", 1, laterMs);
+        publish(QUEUE, "mqtt", 2, laterMs);
+        assertThat(queue().duplicates()).isEqualTo(2);
     }
 
     @Test
