@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -18,7 +19,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 import javax.net.SocketFactory;
 
@@ -70,6 +73,51 @@ class SlowClientTest {
                 assertThat((got[0] & 0xff) | (got[1] & 0xff) << 8).isEqualTo(i);
             }
         }
+    }
+
+    @Test
+    void directRepliesWaitBehindABacklogAndCloseTheChannelAtTheirLimit(AmqpTestContext amqp)
+            throws Exception {
+        assumeTrue(amqp.broker().isMainstay(), "RabbitMQ has no limit");
+        Channel server = amqp.confirmChannel();
+        String requests = amqp.queue(server);
+        String backlog = amqp.queue(server);
+        PausableSocketFactory gate = new PausableSocketFactory();
+        ConnectionFactory factory = amqp.broker().factory();
+        factory.setRequestedHeartbeat(0);
+        factory.setSocketFactory(gate);
+        try (Connection connection = factory.newConnection()) {
+            Channel client = connection.createChannel();
+            CompletableFuture<Throwable> closed = new CompletableFuture<>();
+            client.addShutdownListener(closed::complete);
+            String replyTo = "amq.rabbitmq.reply-to";
+            RecordingConsumer replies = RecordingConsumer.on(client, replyTo, true, Map.of());
+            RecordingConsumer.on(client, backlog, true, Map.of());
+            client.basicPublish(
+                    "",
+                    requests,
+                    MessageProperties.BASIC.builder().replyTo(replyTo).build(),
+                    new byte[0]);
+            String key = AmqpTestContext.take(server, requests).getProps().getReplyTo();
+
+            gate.pause();
+            flood(server, backlog, MAX_IN_FLIGHT);
+            AmqpTestContext.sendConfirmed(server, key, "reply");
+            gate.resume();
+            assertThat(replies.nextText()).isEqualTo("reply");
+
+            gate.pause();
+            flood(server, key, MESSAGES);
+            gate.resume();
+            assertThat(closed.get(60, TimeUnit.SECONDS)).hasMessageContaining("reply-code=406");
+        }
+    }
+
+    private static void flood(Channel publisher, String key, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            publisher.basicPublish("", key, null, new byte[BYTES]);
+        }
+        publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
     }
 
     @Test

@@ -26,7 +26,7 @@ public final class ConnectionWindow implements DeliveryWindow {
     }
 
     /// Changes the limit. Consumers that wait already retry after the next write.
-    void limit(long bytes) {
+    public void limit(long bytes) {
         maxBytes = bytes;
     }
 

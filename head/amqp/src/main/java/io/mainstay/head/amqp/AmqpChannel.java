@@ -90,7 +90,7 @@ final class AmqpChannel {
         return !paused
                 && !(command.waitsForPublishes() && publishHandler.pendingCount() > 0)
                 && !(command.method() instanceof AmqpMethod.BasicPublish
-                        && connection.mustBlockPublish())
+                        && (connection.mustBlockPublish() || connection.mustDelayPublish()))
                 && !(command.method() instanceof AmqpMethod.BasicGet && connection.mustDelayGet());
     }
 

@@ -51,6 +51,12 @@ final class AmqpLimits {
 
     static final long GET_CHECK_MS = 20;
 
+    /// The direct replies of one connection that may be unwritten, besides its other deliveries.
+    static final long DIRECT_REPLY_BYTES = 16 << 20;
+
+    /// The copies that a connection's fan-outs may add in one iteration, before others get their turn.
+    static final int FANOUT_COPIES = 32_768;
+
     /// Maximum size of a connection's partially received messages, as a multiple of the maximum
     /// message size.
     static final int MAX_PARTIAL_MESSAGES = 4;

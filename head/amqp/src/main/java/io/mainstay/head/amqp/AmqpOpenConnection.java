@@ -40,6 +40,7 @@ final class AmqpOpenConnection {
     private final String id;
     private final QueueSession session;
     private final ConnectionWindow window;
+    private final ConnectionWindow replyWindow = new ConnectionWindow(() -> {});
     private final AmqpConnectionMemory memory;
     private final PartialMessageBudget partialMessageBudget;
 
@@ -56,6 +57,10 @@ final class AmqpOpenConnection {
     private long inboxBytes;
     private long unwritten;
     private boolean hasDelayedGet;
+    private boolean hasDelayedPublish;
+
+    /// See [AmqpLimits#FANOUT_COPIES].
+    private int fanoutCopies;
 
     AmqpOpenConnection(
             AmqpConnection connection,
@@ -89,6 +94,7 @@ final class AmqpOpenConnection {
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
         this.authorizer = new TopologyAuthorizer<>(client);
+        replyWindow.limit(AmqpLimits.DIRECT_REPLY_BYTES);
     }
 
     // Frame handling.
@@ -216,7 +222,11 @@ final class AmqpOpenConnection {
     }
 
     void finishIteration() {
-        if (hasDelayedGet) {
+        if (fanoutCopies > 0 && !exceedsPendingLimit()) {
+            fanoutCopies = 0;
+        }
+        if (hasDelayedGet || hasDelayedPublish) {
+            hasDelayedPublish = false;
             hasDelayedGet = false;
             dirtyChannels.addAll(channels.values());
         }
@@ -247,15 +257,21 @@ final class AmqpOpenConnection {
 
     void applyBackpressure() {
         boolean backlogged =
-                inboxMethods > AmqpLimits.INBOX_METHODS || inboxBytes > AmqpLimits.INBOX_BYTES;
+                hasDelayedPublish
+                        || inboxMethods > AmqpLimits.INBOX_METHODS
+                        || inboxBytes > AmqpLimits.INBOX_BYTES;
         boolean overPendingLimit = checkPendingLimit();
         boolean paused = backlogged || overPendingLimit || connection.blocker().isBlocked();
         connection.applyBackpressure(
                 backlogged, overPendingLimit, !paused && session.isThrottled());
     }
 
+    private boolean exceedsPendingLimit() {
+        return shared.services().quotas().exceedsPendingLimit(session.pendingBytes());
+    }
+
     private boolean checkPendingLimit() {
-        boolean overLimit = shared.services().quotas().exceedsPendingLimit(session.pendingBytes());
+        boolean overLimit = exceedsPendingLimit();
         long leaderlessMs = overLimit ? session.leaderlessMs() : 0;
         if (leaderlessMs > 0) {
             connection.scheduleFlushIn(AmqpLimits.LEADER_CHECK_MS);
@@ -295,6 +311,11 @@ final class AmqpOpenConnection {
                         });
     }
 
+    /// Flushes a direct reply that has acquired `bytes` of the [#replyWindow].
+    void flushReply(int bytes) {
+        connection.flush(() -> replyWindow.release(bytes));
+    }
+
     private void onWindowOpened() {
         memory.resumeGets();
         for (AmqpChannel channel : channels.values()) {
@@ -313,6 +334,21 @@ final class AmqpOpenConnection {
     ///     alarm clears
     boolean mustBlockPublish() {
         return connection.blocker().onPublish();
+    }
+
+    void onPublished(int queues) {
+        fanoutCopies += queues - 1;
+    }
+
+    /// Whether a publish must wait for a later iteration; if so, schedules one. The size of a read
+    /// bounds the time and the memory that its publishes take only if each has few queues.
+    boolean mustDelayPublish() {
+        if (fanoutCopies < AmqpLimits.FANOUT_COPIES) {
+            return false;
+        }
+        hasDelayedPublish = true;
+        connection.scheduleFlushIn(exceedsPendingLimit() ? AmqpLimits.GET_CHECK_MS : 1);
+        return true;
     }
 
     /// Whether a `basic.get` must wait until the client has read earlier output. If so, schedules
@@ -367,6 +403,10 @@ final class AmqpOpenConnection {
 
     ConnectionWindow window() {
         return window;
+    }
+
+    ConnectionWindow replyWindow() {
+        return replyWindow;
     }
 
     PartialMessageBudget partialMessageBudget() {

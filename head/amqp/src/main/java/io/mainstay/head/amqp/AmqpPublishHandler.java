@@ -151,6 +151,7 @@ final class AmqpPublishHandler implements PublishListener {
             PublishListener listener =
                     spans == null ? this : spans.wrapListener(content.span(), targets.size(), this);
             channel.connection().session().publish(content, targets, listener, tag);
+            channel.connection().onPublished(targets.size());
         }
         return false;
     }

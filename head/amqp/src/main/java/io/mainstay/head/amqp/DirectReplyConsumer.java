@@ -1,5 +1,7 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.client.DirectReplyRouter;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -8,6 +10,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A channel's consumer of direct replies. Confined to the event loop, except for [#onReply].
 final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
@@ -19,6 +22,7 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
     private final byte[] tagBytes;
     private final AmqpAckHandler ackHandler;
     private final String key;
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
     private boolean closed;
 
     DirectReplyConsumer(AmqpChannel channel, String tag, AmqpAckHandler ackHandler) {
@@ -42,23 +46,35 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
         channel.connection().shared().services().replies().remove(key);
     }
 
-    /// Thread-safe. Drops the reply if the client is not reading its socket, just as if it had
-    /// disconnected.
+    /// Thread-safe. No queue can keep a reply, so a client that falls behind loses its channel.
     @Override
     public void onReply(StoredMessage message) {
-        if (!channel.connection().window().tryAcquire(message.bodyBytes())) {
-            LOG.info("Dropped a direct reply: the client is not reading from its socket");
+        if (hasOverflowed.get()) {
             return;
         }
         try {
-            channel.connection().runOnEventLoop(() -> deliver(message));
+            if (channel.connection().replyWindow().tryAcquire(message.bytes().remaining())) {
+                channel.connection().runOnEventLoop(() -> deliver(message));
+            } else if (!hasOverflowed.getAndSet(true)) {
+                channel.connection().runOnEventLoop(this::failChannel);
+            }
         } catch (RejectedExecutionException e) {
             LOG.debug("Dropped a direct reply: the event loop has shut down", e);
         }
     }
 
+    private void failChannel() {
+        channel.connection()
+                .fail(
+                        channel,
+                        0,
+                        new AmqpException(
+                                ReplyCode.PRECONDITION_FAILED,
+                                "more than %d bytes of direct replies are unread; use a reply queue"
+                                        .formatted(AmqpLimits.DIRECT_REPLY_BYTES)));
+    }
+
     private void deliver(StoredMessage message) {
-        channel.connection().recordUnflushedDelivery(message.bodyBytes());
         if (!closed && !channel.isClosed()) {
             channel.out()
                     .basicDeliver(
@@ -73,6 +89,6 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
                     .frames()
                     .writeContent(channel.number(), message.properties(), message.body());
         }
-        channel.connection().flushDeliveries();
+        channel.connection().flushReply(message.bytes().remaining());
     }
 }
