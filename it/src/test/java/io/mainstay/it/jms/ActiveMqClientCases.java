@@ -201,6 +201,25 @@ abstract class ActiveMqClientCases extends JmsCases {
     }
 
     @Test
+    void firstMessageOfAGroupIsMarkedForEachConsumer() throws Exception {
+        Session session = session();
+        Queue queue = session.createQueue(name);
+        for (int round = 0; round < 2; round++) {
+            try (MessageConsumer consumer = session.createConsumer(queue)) {
+                for (String text : List.of("first", "second")) {
+                    Message message = session.createTextMessage(text);
+                    message.setStringProperty("JMSXGroupID", "g");
+                    session.createProducer(queue).send(message);
+                    assertThat(
+                                    expect(consumer, text)
+                                            .getBooleanProperty("JMSXGroupFirstForConsumer"))
+                            .isEqualTo(text.equals("first"));
+                }
+            }
+        }
+    }
+
+    @Test
     void exclusiveConsumerHasAStandby() throws Exception {
         Session session = session();
         Queue queue = session.createQueue(name + "?consumer.exclusive=true");

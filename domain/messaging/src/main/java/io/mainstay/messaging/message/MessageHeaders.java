@@ -41,6 +41,9 @@ public final class MessageHeaders {
     /// How many of a message's returns to a quorum queue were no failures.
     public static final String UNFAILED_RETURNS = PROTOCOL_PREFIX + "unfailed-returns";
 
+    /// Marks the delivery with which a consumer gets a message group.
+    public static final String FIRST_OF_GROUP = PROTOCOL_PREFIX + "first-of-group";
+
     private static final Set<String> INTERNAL =
             Set.of(
                     MESSAGE_ID,
@@ -51,7 +54,8 @@ public final class MessageHeaders {
                     AMQP10,
                     OPENWIRE,
                     MQTT,
-                    UNFAILED_RETURNS);
+                    UNFAILED_RETURNS,
+                    FIRST_OF_GROUP);
     private static final int DEFAULT_JMS_PRIORITY = 4;
     private static final int MAX_JMS_PRIORITY = 9;
 

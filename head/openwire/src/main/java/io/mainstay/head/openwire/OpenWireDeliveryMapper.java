@@ -88,6 +88,7 @@ final class OpenWireDeliveryMapper {
                 headers.get(MessageHeaders.GROUP_SEQUENCE) instanceof Number number
                         ? number.intValue()
                         : 0,
+                headers.get(MessageHeaders.FIRST_OF_GROUP) != null,
                 MessageHeaders.correlationId(properties),
                 properties.persistent(),
                 MessageHeaders.expirationMs(properties),

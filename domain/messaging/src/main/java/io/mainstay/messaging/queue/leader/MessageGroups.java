@@ -1,7 +1,9 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.ConsumerOptions;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.HeaderScanner;
+import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -86,6 +88,14 @@ final class MessageGroups {
             group.lastSkipped = sequence;
         }
         return true;
+    }
+
+    /// Returns the message to deliver: a marked copy if it assigns or reopens its group.
+    StoredMessage markIfFirst(long key, StoredMessage message) {
+        return key == NO_GROUP || (byKey.get(key) instanceof Group group && !group.closed)
+                ? message
+                : message.withAddedHeaders(
+                        FieldTable.EMPTY.with(MessageHeaders.FIRST_OF_GROUP, true));
     }
 
     void onDelivered(long key, long sequence, StoredMessage message, QueueConsumerState consumer) {

@@ -236,7 +236,7 @@ final class QueueScanner {
         if (!consumer.tryAcquire(message.bodyBytes())) {
             return Turn.FINISHED;
         }
-        Delivery delivery = toDelivery(messages, sequence, message);
+        Delivery delivery = toDelivery(messages, sequence, groups.markIfFirst(group, message));
         messages.take(sequence);
         readAhead.evict(sequence);
         queue.recordDelivery(consumer, sequence, consumer.spec.autoAck(), delivery.redelivered());

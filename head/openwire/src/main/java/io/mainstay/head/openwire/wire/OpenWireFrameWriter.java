@@ -157,7 +157,8 @@ public final class OpenWireFrameWriter {
         out.writeBoolean(message.compressed()).writeInt(message.redeliveries());
         out.writeZero(1 + Long.BYTES); // brokerPath, arrival
         writeString(message.userId());
-        out.writeZero(3 + 2 * Long.BYTES + 1); // two flags, cluster, broker times, first of group
+        out.writeZero(3 + 2 * Long.BYTES); // two flags, cluster, broker times
+        out.writeBoolean(message.isFirstOfGroup());
     }
 
     private void writeAdvisory(@Nullable DestinationInfo advisory) {

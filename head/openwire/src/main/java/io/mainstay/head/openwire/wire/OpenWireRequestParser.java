@@ -320,6 +320,7 @@ final class OpenWireRequestParser {
                         id,
                         groupId,
                         groupSequence,
+                        false,
                         correlationId,
                         persistent,
                         expirationMs,
