@@ -162,7 +162,9 @@ public final class MessageExporter {
                 name.startsWith("x-")
                         && !published.applicationProperties.entries().containsKey(name);
         MapSection.Entry entry = section(isAnnotation).entries().get(name);
-        if (entry != null && field.equals(importedHeader(isAnnotation, name, entry))) {
+        if (entry != null
+                && (field.equals(importedHeader(isAnnotation, name, entry))
+                        || field.equals(WideNumbers.toText(entry.value())))) {
             return;
         }
         if (name.equals(DeathAnnotation.HEADER) && field instanceof List<?> deaths) {

@@ -3,6 +3,7 @@ package io.mainstay.head.amqp10.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
@@ -71,7 +72,11 @@ public final class MessageImporter {
 
     /// @param origin the publisher's id for subscriptions that exclude local messages
     public static ComposedMessage toStored(
-            MessageSections message, NodeAddress address, @Nullable String origin, long nowMs)
+            MessageSections message,
+            NodeAddress address,
+            @Nullable String origin,
+            long nowMs,
+            int formatLevel)
             throws Amqp10Exception {
         BodyMapper.StoredBody body = BodyMapper.toStored(message);
         Header header = message.header;
@@ -89,12 +94,15 @@ public final class MessageImporter {
                         (key, entry) ->
                                 stored.header(
                                         key.toString(),
-                                        annotationHeader(message, key, entry.value())));
+                                        annotationHeader(
+                                                message, key, mappable(entry, formatLevel))));
         message.applicationProperties
                 .entries()
                 .forEach(
                         (key, entry) ->
-                                stored.header(key.toString(), propertyHeader(key, entry.value())));
+                                stored.header(
+                                        key.toString(),
+                                        propertyHeader(key, mappable(entry, formatLevel))));
         long delayMs = delayMs(message, nowMs);
         if (delayMs > 0) {
             stored.header(DelayHeader.NAME, delayMs);
@@ -139,6 +147,14 @@ public final class MessageImporter {
         } catch (IllegalArgumentException unfit) {
             throw Amqp10Exception.invalidField("Invalid message: " + unfit.getMessage());
         }
+    }
+
+    /// Nodes of release 0.3.0 would deliver the text of a wide number to AMQP 1.0 consumers too.
+    private static @Nullable Object mappable(MapSection.Entry entry, int formatLevel) {
+        return formatLevel >= FormatLevel.V0_4
+                        && WideNumbers.toText(entry.value()) instanceof String text
+                ? text
+                : entry.value();
     }
 
     private static long ttlMs(MessageSections message, long nowMs) {

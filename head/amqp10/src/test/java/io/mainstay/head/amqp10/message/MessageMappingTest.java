@@ -9,6 +9,7 @@ import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.head.amqp10.wire.ValueReader;
 import io.mainstay.head.amqp10.wire.ValueWriter;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueView;
@@ -25,7 +26,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.Decimal128;
 import org.apache.qpid.protonj2.types.Decimal32;
+import org.apache.qpid.protonj2.types.Decimal64;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnknownDescribedType;
 import org.apache.qpid.protonj2.types.UnsignedLong;
@@ -117,7 +120,11 @@ class MessageMappingTest {
 
     private static ComposedMessage store(byte[] message) throws Amqp10Exception {
         return MessageImporter.toStored(
-                MessageSections.parse(ByteBuffer.wrap(message)), QUEUE, null, 0);
+                MessageSections.parse(ByteBuffer.wrap(message)),
+                QUEUE,
+                null,
+                0,
+                FormatLevel.NEWEST);
     }
 
     private static byte[] deliver(MessageProperties properties, byte[] body) {
@@ -247,5 +254,37 @@ class MessageMappingTest {
                                                         MessageProperties.of(
                                                                 ByteBuffer.wrap(input)),
                                                         stored.body()))));
+    }
+
+    @Test
+    void wideNumbersBecomeStringHeaders() throws Exception {
+        Map<Object, String> texts =
+                Map.of(
+                        UnsignedLong.valueOf(-1),
+                        "18446744073709551615",
+                        new Decimal32(0xb18002ee),
+                        "-7.50",
+                        new Decimal32(0x77f8967f),
+                        "9.999999E+96",
+                        new Decimal32(0x7c000000),
+                        "NaN",
+                        new Decimal64(0x31c0000000000001L),
+                        "1",
+                        new Decimal128(0x303e000000000000L, 1),
+                        "0.1");
+        for (var each : texts.entrySet()) {
+            byte[] message = encode(new ApplicationProperties(Map.of("n", each.getKey())));
+            assertThat(store(message).get().get("n")).isEqualTo(each.getValue());
+
+            ComposedMessage old =
+                    MessageImporter.toStored(
+                            MessageSections.parse(ByteBuffer.wrap(message)),
+                            QUEUE,
+                            null,
+                            0,
+                            FormatLevel.V0_3);
+            assertThat(old.get().get("n")).isNull();
+            assertThat(deliver(old.decodedProperties(), old.body())).endsWith(message);
+        }
     }
 }
