@@ -28,11 +28,15 @@ public interface ClientConnections {
     /// thread, and immediately on a single node.
     default CompletableFuture<Listing> clusterConnections() {
         return CompletableFuture.completedFuture(
-                new Listing(List.copyOf(connections()), List.of()));
+                new Listing(List.copyOf(connections()), List.of(), true));
     }
 
     /// @param missingNodes the names of the nodes whose connections are absent or incomplete
-    record Listing(List<ClientConnection> connections, List<String> missingNodes) {
+    /// @param hasAllReachable whether only nodes that are down are missing
+    record Listing(
+            List<ClientConnection> connections,
+            List<String> missingNodes,
+            boolean hasAllReachable) {
 
         /// Returns the reasons why the listing is incomplete.
         public List<String> warnings() {

@@ -128,13 +128,16 @@ final class ClientConnectionTracker implements ClientConnections {
         List<ClientConnection> all = new ArrayList<>(connections());
         RemoteClientConnections remoteConnections = remote;
         return remoteConnections == null
-                ? CompletableFuture.completedFuture(new Listing(all, List.of()))
+                ? CompletableFuture.completedFuture(new Listing(all, List.of(), true))
                 : remoteConnections
                         .fetchAll()
                         .thenApply(
                                 remoteList -> {
                                     all.addAll(remoteList.connections());
-                                    return new Listing(all, remoteList.missingNodes());
+                                    return new Listing(
+                                            all,
+                                            remoteList.missingNodes(),
+                                            remoteList.hasAllReachable());
                                 });
     }
 }

@@ -97,7 +97,10 @@ final class RemoteClientConnections {
                 page.clients().forEach(each -> all.add(new RemoteConnection(node.node(), each)));
             }
         }
-        return new Listing(all, missing.stream().map(nodeNames::apply).toList());
+        return new Listing(
+                all,
+                missing.stream().map(nodeNames::apply).toList(),
+                missing.stream().noneMatch(reachable::test));
     }
 
     /// A snapshot of a connection to another node.

@@ -200,7 +200,7 @@ class RemoteClientConnectionsTest {
     void nodeWithoutTheRpcIsReportedAsMissing() {
         PeerRpc old = new PeerRpc(nodes.link(2));
         assertThat(old.transport().self()).isEqualTo(2);
-        assertThat(fetchListing()).isEqualTo(new Listing(List.of(), List.of("node 2")));
+        assertThat(fetchListing()).isEqualTo(new Listing(List.of(), List.of("node 2"), false));
     }
 
     @Test
@@ -209,7 +209,7 @@ class RemoteClientConnectionsTest {
 
         CompletableFuture<Listing> listing = remote.fetchAll();
 
-        assertThat(listing).isCompletedWithValue(new Listing(List.of(), List.of("node 2")));
+        assertThat(listing).isCompletedWithValue(new Listing(List.of(), List.of("node 2"), true));
         assertThat(listing.join().warnings()).singleElement().asString().contains("node 2");
     }
 }

@@ -5,6 +5,7 @@ import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.Listing;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
@@ -36,7 +37,16 @@ final class RabbitConnectionCalls {
                         request.services().messaging().clients().clusterConnections(),
                         all ->
                                 handler.run(
-                                        request, visibleConnections(request, all.connections())));
+                                        request,
+                                        visibleConnections(request, requireComplete(all))));
+    }
+
+    /// RabbitMQ's responses have no field that marks them as partial.
+    static List<ClientConnection> requireComplete(Listing listing) throws ManagementApiException {
+        if (!listing.hasAllReachable()) {
+            throw ManagementApiException.unavailable(String.join(" ", listing.warnings()));
+        }
+        return listing.connections();
     }
 
     static List<ManagementRoute> routes() {

@@ -85,7 +85,7 @@ final class RabbitNodeCalls {
     private static void overview(RabbitRequest request) {
         request.await(
                 request.services().messaging().clients().clusterConnections(),
-                clients -> overview(request, clients.connections()));
+                clients -> overview(request, RabbitConnectionCalls.requireComplete(clients)));
     }
 
     private static void overview(RabbitRequest request, List<ClientConnection> clients)

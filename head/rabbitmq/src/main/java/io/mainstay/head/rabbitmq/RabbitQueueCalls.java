@@ -83,7 +83,9 @@ final class RabbitQueueCalls {
                     fields.put(
                             "consumer_details",
                             RabbitConnectionCalls.consumersOf(
-                                    request, queue, clients.connections()));
+                                    request,
+                                    queue,
+                                    RabbitConnectionCalls.requireComplete(clients)));
                     fields.put("deliveries", List.of());
                     fields.put("incoming", List.of());
                     request.respondItem(fields);

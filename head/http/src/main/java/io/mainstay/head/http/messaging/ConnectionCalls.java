@@ -108,7 +108,8 @@ final class ConnectionCalls {
                 all.connections().stream()
                         .filter(connection -> guard.isVisible(connection.info().vhost()))
                         .toList(),
-                all.missingNodes());
+                all.missingNodes(),
+                all.hasAllReachable());
     }
 
     List<AdminRoute> routes(MessagingCallSupport support) {
