@@ -92,8 +92,8 @@ public final class PolicyRules {
                 "queue-leader-locator",
                 ArgumentValidators.oneOf("", "client-local", "balanced", "random", "least-leaders"),
                 "queue leader locator value");
-        // These keys have no effect, because a cluster replicates everything. They are accepted so
-        // that existing definitions can be imported.
+        // Any value is accepted, so that existing definitions can be imported. Mirroring is
+        // implied; see IgnoredSettings for the features that are missing.
         List.of(
                         "queue-master-locator",
                         "member-placement-tag",

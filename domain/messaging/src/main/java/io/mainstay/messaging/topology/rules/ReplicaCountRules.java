@@ -24,6 +24,7 @@ public final class ReplicaCountRules {
     static final String POLICY_KEY = "copies";
 
     private static final String LOCATOR = "queue-leader-locator";
+    private static final String OLD_LOCATOR = "queue-master-locator";
     private static final String CLIENT_LOCAL = "client-local";
 
     /// RabbitMQ's names for the replica count, by queue type: the argument, then the policy key.
@@ -33,7 +34,7 @@ public final class ReplicaCountRules {
                     Type.STREAM, List.of("x-initial-cluster-size", "initial-cluster-size"));
 
     private static final Set<String> PLACEMENT_POLICY_KEYS =
-            Set.of(POLICY_KEY, LOCATOR, "target-group-size", "initial-cluster-size");
+            Set.of(POLICY_KEY, LOCATOR, OLD_LOCATOR, "target-group-size", "initial-cluster-size");
 
     private ReplicaCountRules() {}
 
@@ -75,15 +76,20 @@ public final class ReplicaCountRules {
     /// default only for a queue with one replica.
     public static boolean isClientLocal(DeclareQueue request, VhostView vhost, int factor) {
         Type type = QueueArgument.type(request.arguments());
-        Object locator = request.arguments().get("x-" + LOCATOR);
+        Object locator = locatorIn(request.arguments(), "x-");
         PolicyView policy =
                 locator != null || type == null
                         ? null
                         : effectivePolicy(vhost, request.name(), type);
         if (policy != null) {
-            locator = policy.definition().get(LOCATOR);
+            locator = locatorIn(policy.definition(), "");
         }
         return locator == null ? factor == 1 : locator.equals(CLIENT_LOCAL);
+    }
+
+    private static @Nullable Object locatorIn(FieldTable settings, String prefix) {
+        Object locator = settings.get(prefix + LOCATOR);
+        return locator == null ? settings.get(prefix + OLD_LOCATOR) : locator;
     }
 
     /// Skips pattern matching if no policy has a placement key, which is the case in most virtual

@@ -26,6 +26,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleRepli
 import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
+import io.mainstay.messaging.topology.rules.IgnoredSettings;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.QueueTierRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
@@ -34,6 +35,8 @@ import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.messaging.topology.state.TopologyRejections;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +50,8 @@ import java.util.function.Supplier;
 /// Implements [Topology] (virtual hosts, exchanges, queues and bindings) on the state machine in
 /// `meta`, the cluster's metadata raft group.
 public final class TopologyService implements Topology {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopologyService.class);
 
     /// The maximum number of failed exclusive-queue cleanups that are retried each time a
     /// connection closes.
@@ -180,7 +185,19 @@ public final class TopologyService implements Topology {
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }
-        return admission.admit(change, view(), propose);
+        return admission
+                .admit(change, view(), propose)
+                .thenApply(outcome -> warnOfIgnoredSettings(change, outcome));
+    }
+
+    private static Result<TopologyUpdate> warnOfIgnoredSettings(
+            TopologyChange change, Result<TopologyUpdate> outcome) {
+        if (outcome instanceof Result.Applied(TopologyUpdate update)
+                && update.changed()
+                && IgnoredSettings.warningFor(change) instanceof String warning) {
+            LOG.warn("{}", warning);
+        }
+        return outcome;
     }
 
     private CompletableFuture<Result<TopologyUpdate>> proposeValid(TopologyChange change) {

@@ -96,4 +96,24 @@ class ReplicaCountRulesTest {
                 ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 3)), vhost());
         assertThat(EquivalenceRules.compare(existing, changed)).isNotNull();
     }
+
+    @Test
+    void masterLocatorIsAnAliasOfTheLeaderLocator() {
+        assertThat(
+                        ReplicaCountRules.isClientLocal(
+                                queue(Map.of("x-queue-master-locator", "client-local")),
+                                vhost(),
+                                3))
+                .isTrue();
+        apply(
+                new PutPolicy(
+                        VHOST,
+                        "spread",
+                        "^ord",
+                        "queues",
+                        0,
+                        FieldTable.EMPTY.with("queue-master-locator", "min-masters"),
+                        false));
+        assertThat(ReplicaCountRules.isClientLocal(queue(Map.of()), vhost(), 1)).isFalse();
+    }
 }
