@@ -234,7 +234,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                     EurekaResponses.sendError(request, 405, "");
                 }
             }
-            case ASG -> HttpResponses.empty(request, method == HttpMethod.PUT ? 200 : 405);
+            case ASG -> setAutoScalingStatus(request, method);
             case HOME -> redirectToConsole(request);
             case NONE -> EurekaResponses.sendError(request, 404, "");
         }
@@ -250,6 +250,20 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             writes.cancel(request, key);
         } else {
             EurekaResponses.sendError(request, 405, "");
+        }
+    }
+
+    private static void setAutoScalingStatus(HttpServerRequest request, HttpMethod method) {
+        if (method != HttpMethod.PUT) {
+            HttpResponses.empty(request, 405);
+        } else if ("DISABLED"
+                .equalsIgnoreCase(PercentCoding.firstQueryValue(request.query(), "value"))) {
+            EurekaResponses.sendError(
+                    request,
+                    400,
+                    "An auto scaling group cannot be disabled: override the status of each instance");
+        } else {
+            HttpResponses.empty(request, 200);
         }
     }
 

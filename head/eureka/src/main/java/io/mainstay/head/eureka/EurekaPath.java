@@ -40,7 +40,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         SECURE_VIP("/eureka/svips/{address}"),
         /// `peerreplication/batch`
         BATCH("/eureka/peerreplication/batch"),
-        /// `asg/{name}/status`: accepted and ignored
+        /// `asg/{name}/status`: a group is always enabled
         ASG("/eureka/asg/{name}/status"),
         /// Not a Eureka resource.
         NONE("");

@@ -262,6 +262,8 @@ class EurekaHeadTest {
                     .contains(EurekaHeadFixture.CONSOLE);
         }
         assertThat(head.send("GET", "/favicon.ico").statusCode()).isEqualTo(404);
+        assertThat(head.send("PUT", "/eureka/asg/x/status?value=DISABLED").statusCode())
+                .isEqualTo(400);
         assertThat(head.send("PUT", "/eureka/asg/x/status?value=ENABLED").statusCode())
                 .isEqualTo(200);
     }
