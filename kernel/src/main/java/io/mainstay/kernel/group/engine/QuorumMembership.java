@@ -236,7 +236,7 @@ public final class QuorumMembership {
             if (current.term == group.leaderTerm && !group.soleVoter) {
                 if (!current.ready.isDone()) {
                     LOG.warn(
-                            "Transferring the leadership of raft group {} with work in flight after {} ms; a dead letter or delayed message may be duplicated",
+                            "Transferring the leadership of raft group {} with work in flight after {} ms; the next leader repeats that work",
                             group.name(),
                             RaftGroup.LeadershipListener.TRANSFER_WAIT_MS);
                 }
