@@ -253,7 +253,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    private static void setAutoScalingStatus(HttpServerRequest request, HttpMethod method) {
+    private static void setAutoScalingStatus(HttpServerRequest request, HttpMethod method)
+            throws InvalidEurekaInputException {
         if (method != HttpMethod.PUT) {
             HttpResponses.empty(request, 405);
         } else if ("DISABLED"
