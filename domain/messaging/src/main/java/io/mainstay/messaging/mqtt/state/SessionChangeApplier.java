@@ -56,7 +56,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
                     hasRoom(session, stage) && canClaim(session, stage)
                             ? ChangeResult.ok(
                                     stage.messages().stream()
-                                            .map(each -> stage(session, each))
+                                            .map(each -> stage(session, each, stage.staysInLog()))
                                             .toList())
                             : ChangeResult.of(Status.FULL);
             case SessionChange.ReleaseOutgoing(int packetId) -> {
@@ -191,11 +191,17 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
         return true;
     }
 
-    private long stage(StoredSession session, SessionChange.Outgoing outgoing) {
+    private long stage(
+            StoredSession session, SessionChange.Outgoing outgoing, boolean hasFormatLevel6) {
         StagedDelivery delivery = outgoing.delivery();
         switch (outgoing.source()) {
             case SessionChange.FromQueue source -> {
-                if (!state.claims.claim(source, source.owner() != session.id)) {
+                boolean isShared = source.owner() != session.id;
+                boolean isNew =
+                        isShared && hasFormatLevel6
+                                ? state.claims.claimAt(node, source)
+                                : state.claims.claim(source, isShared);
+                if (!isNew) {
                     return 0;
                 }
             }
