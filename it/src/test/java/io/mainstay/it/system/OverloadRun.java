@@ -214,6 +214,8 @@ final class OverloadRun implements AutoCloseable {
                             FullStores.bytes(node, "state.usedBytes")
                                                     - FullStores.bytes(
                                                             node, "stores.history.usedBytes")
+                                                    - FullStores.bytes(
+                                                            node, "stores.kvHistory.usedBytes")
                                             < IDLE_STATE_BYTES
                                     && FullStores.hasEmptyBuffers(node));
         }
