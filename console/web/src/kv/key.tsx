@@ -30,7 +30,7 @@ export function KeyPage({ store, name }: { store: KvStore; name: string }) {
   };
   return (
     <>
-      <ResourceHeading name={name} up={link(store)} upLabel={t("Keys")}>
+      <ResourceHeading name={name} up={link(store)} upLabel={t("list|Keys")}>
         {canWrite && !notFound && entry?.encoding === "utf8" && <button type="button" onClick={() => setEdited(entry)}>{t("Edit…")}</button>}
       </ResourceHeading>
       {edited !== null && (

@@ -25,7 +25,7 @@ export function KvPage({ store, names: [tab, key] }: { store: KvStore; names: st
         {canWrite && <button type="button" onClick={() => setCreating(true)}>{t("New key…")}</button>}
       </div>
       {isCreating && <NewKey store={store} close={() => setCreating(false)} />}
-      <Tabs titles={{ keys: t("Keys"), leases: store === "etcd" ? t("Leases") : t("Sessions") }} current={tab === "leases" ? tab : "keys"} href={(each) => link(store, each)} />
+      <Tabs titles={{ keys: t("list|Keys"), leases: store === "etcd" ? t("Leases") : t("Sessions") }} current={tab === "leases" ? tab : "keys"} href={(each) => link(store, each)} />
       {tab === "leases" ? <Leases store={store} /> : <Keys store={store} />}
     </>
   );
