@@ -310,6 +310,9 @@ final class AmqpConnection extends MessagingConnection implements AmqpFrameDecod
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (running != null) {
+            running.executeDelayedPublishes();
+        }
         phase = Phase.CLOSED;
         var _ = release();
         transport().frames().release();

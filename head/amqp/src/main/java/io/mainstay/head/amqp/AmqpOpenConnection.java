@@ -351,6 +351,14 @@ final class AmqpOpenConnection {
         return true;
     }
 
+    /// Executes the publishes that only yielded to other connections, when the socket has closed.
+    /// Scripts often exit without `connection.close`.
+    void executeDelayedPublishes() {
+        while (hasDelayedPublish && !isReleased() && !exceedsPendingLimit()) {
+            finishIteration();
+        }
+    }
+
     /// Whether a `basic.get` must wait until the client has read earlier output. If so, schedules
     /// another attempt.
     boolean mustDelayGet() {

@@ -65,6 +65,11 @@ class LeaderlessQueuesTest {
 
             messaging.leaderless(false);
             await().until(() -> channel.messageCount("q0") == messages);
+
+            // A script that exits without connection.close.
+            publisher.raw(HexFormat.of().parseHex(publish.repeat(3 * messages)));
+            publisher.close();
+            await().until(() -> channel.messageCount("q0") == 4 * messages);
         }
     }
 }
