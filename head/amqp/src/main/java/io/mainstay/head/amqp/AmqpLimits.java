@@ -57,6 +57,9 @@ final class AmqpLimits {
     /// The copies that a connection's fan-outs may add in one iteration, before others get their turn.
     static final int FANOUT_COPIES = 32_768;
 
+    /// The same limit once the event loop's [FanoutBudget] is exhausted.
+    static final int MIN_FANOUT_COPIES = 512;
+
     /// Maximum size of a connection's partially received messages, as a multiple of the maximum
     /// message size.
     static final int MAX_PARTIAL_MESSAGES = 4;

@@ -337,13 +337,17 @@ final class AmqpOpenConnection {
     }
 
     void onPublished(int queues) {
-        fanoutCopies += queues - 1;
+        if (queues > 1) {
+            fanoutCopies += queues - 1;
+            FanoutBudget.ofCurrentEventLoop().add(queues - 1, connection::execute);
+        }
     }
 
     /// Whether a publish must wait for a later iteration; if so, schedules one. The size of a read
     /// bounds the time and the memory that its publishes take only if each has few queues.
     boolean mustDelayPublish() {
-        if (fanoutCopies < AmqpLimits.FANOUT_COPIES) {
+        if (fanoutCopies == 0
+                || fanoutCopies < FanoutBudget.ofCurrentEventLoop().connectionLimit()) {
             return false;
         }
         hasDelayedPublish = true;
