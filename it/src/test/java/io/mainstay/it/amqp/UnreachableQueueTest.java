@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.Map;
 
 /// Tests the exclusive queues of a node that hangs and then returns.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -23,6 +25,7 @@ class UnreachableQueueTest {
             throws Exception {
         try (var cluster = TestCluster.processes(home, 3);
                 Connection hung = connect(cluster.node(1));
+                Connection old = connectWithoutCapabilities(cluster.node(1));
                 Connection healthy = connect(cluster.node(2))) {
             cluster.awaitBalanced();
             Channel subscriber = hung.createChannel();
@@ -30,6 +33,13 @@ class UnreachableQueueTest {
             String bound = subscriber.queueDeclare().getQueue();
             subscriber.queueBind(bound, "amq.fanout", "");
             RecordingConsumer consumer = RecordingConsumer.on(subscriber, bound);
+            Channel uncancellable = old.createChannel();
+            String own = uncancellable.queueDeclare().getQueue();
+            RecordingConsumer.on(uncancellable, own);
+            old.createChannel().queueDelete(own);
+            String lost = uncancellable.queueDeclare().getQueue();
+            uncancellable.queueBind(lost, "amq.fanout", "");
+            RecordingConsumer.on(uncancellable, lost);
             Channel publisher = healthy.createChannel();
             publisher.confirmSelect();
             AmqpTestContext.sendConfirmed(publisher, idle, "kept");
@@ -44,11 +54,23 @@ class UnreachableQueueTest {
 
             assertThat(consumer.awaitCancelled()).isTrue();
             assertThat(AmqpTestContext.drain(subscriber, idle)).containsExactly("kept");
+            await().until(() -> !uncancellable.isOpen());
+            assertThat(uncancellable.getCloseReason()).hasMessageContaining("reply-code=404");
         }
     }
 
     private static Connection connect(NodeProcess node) throws Exception {
+        return connect(node, new ConnectionFactory());
+    }
+
+    private static Connection connectWithoutCapabilities(NodeProcess node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
+        factory.setClientProperties(Map.of());
+        return connect(node, factory);
+    }
+
+    private static Connection connect(NodeProcess node, ConnectionFactory factory)
+            throws Exception {
         factory.setHost("127.0.0.1");
         factory.setPort(node.port("amqp"));
         return factory.newConnection();

@@ -422,4 +422,9 @@ final class AmqpChannel {
                                 "delivery acknowledgement on channel %s timed out. Timeout value used: %s ms. This timeout value can be configured, see consumers doc guide to learn more"
                                         .formatted(number(), timeoutMs)));
     }
+
+    /// Called when any channel of the connection deletes the queue.
+    void onDeleteRequested(long queueId) {
+        consumeHandler.onDeleteRequested(queueId);
+    }
 }

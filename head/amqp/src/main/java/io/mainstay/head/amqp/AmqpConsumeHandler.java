@@ -306,6 +306,10 @@ final class AmqpConsumeHandler {
         }
     }
 
+    void onDeleteRequested(long queueId) {
+        consumers.values().forEach(consumer -> consumer.onDeleteRequested(queueId));
+    }
+
     /// Removes a consumer. Its unacked deliveries stay in the channel's [UnackedDeliveryTable].
     void removeConsumer(ChannelConsumer consumer) {
         consumers.remove(consumer.tag(), consumer);

@@ -45,6 +45,9 @@ final class ChannelConsumer implements DeliveryListener {
 
     private boolean subscribed;
 
+    /// Whether the client has itself asked to delete the queue.
+    private boolean expectsDeletion;
+
     /// The number of unacked deliveries, and whether their sequence numbers are strictly
     /// increasing.
     private int unackedCount;
@@ -209,7 +212,16 @@ final class ChannelConsumer implements DeliveryListener {
         if (channel.connection().peer().supports("consumer_cancel_notify")) {
             channel.out().basicCancel(channel.number(), options.tag());
             channel.connection().markDirty(channel);
+        } else if (queue.isExclusive() && !expectsDeletion) {
+            // The client assumes that the queue lasts as long as its connection, and would wait
+            // forever.
+            channel.connection()
+                    .fail(channel, 0, AmqpErrors.toAmqpException(MessagingError.NOT_FOUND, reason));
         }
+    }
+
+    void onDeleteRequested(long queueId) {
+        expectsDeletion |= queue.id() == queueId;
     }
 
     @Override

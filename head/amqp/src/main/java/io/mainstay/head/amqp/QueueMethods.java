@@ -211,6 +211,7 @@ final class QueueMethods {
             return;
         }
         channel.connection().client().checkOwner(queue);
+        channel.connection().listedChannels().forEach(each -> each.onDeleteRequested(queue.id()));
         channel.pause();
         channel.connection()
                 .session()
