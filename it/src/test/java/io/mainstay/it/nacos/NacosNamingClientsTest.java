@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -188,17 +189,20 @@ class NacosNamingClientsTest {
     @Test
     void persistentInstanceThatMayNotBeProbedIsReported() throws Exception {
         // Host names are never probed.
-        String instance = " /v1/ns/instance serviceName=named ip=localhost port=1 ephemeral=false";
+        String instance =
+                " /v1/ns/instance serviceName=BY-HOST-NAME ip=localhost port=1 ephemeral=false";
         api.ok("POST" + instance);
         await("the problem", NacosNamingClientsTest::reportsUnprobedInstances);
         api.ok("DELETE" + instance);
         await("the end of the problem", () -> !reportsUnprobedInstances());
     }
 
+    /// Looks for one service, because other tests leave such instances on the node.
     private static boolean reportsUnprobedInstances() throws Exception {
-        return TestHttp.get(node.httpUrl() + "/api/v1/overview")
-                .body()
-                .contains("nacos-probe-not-allowed");
+        String overview = TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
+        return JsonMapper.shared().readTree(overview).findParents("code").stream()
+                .filter(problem -> problem.get("code").asString().equals("nacos-probe-not-allowed"))
+                .anyMatch(problem -> problem.toString().contains("BY-HOST-NAME"));
     }
 
     @Test
