@@ -19,10 +19,8 @@ import io.mainstay.messaging.queue.state.PublishReply;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -136,8 +134,10 @@ final class QueueCommitStep {
         boolean countsAcks = bytes <= Proposal.MAX_BYTES / 2 || role != null;
         long[] space = neededSpace(countsAcks);
         if (isStrict || tracksGaps() || space.length > 0 && isAtomic) {
-            prefix.add(
-                    new QueueCommand.Guard((ownsAcked || !isStrict) && !hasUntrackableId(), space));
+            boolean mayCommit =
+                    (ownsAcked || !isStrict)
+                            && dispatcher.publisherReservations().reserve(this, messages);
+            prefix.add(new QueueCommand.Guard(mayCommit, space));
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
         if (role != null) {
@@ -208,26 +208,6 @@ final class QueueCommitStep {
         return false;
     }
 
-    /// Whether a message is too old to deduplicate, or its publisher cannot be tracked.
-    private boolean hasUntrackableId() {
-        Set<Map.Entry<Long, String>> added = new HashSet<>();
-        for (TargetedMessage each : messages) {
-            if (each.message().publishId() instanceof PublishId id) {
-                for (int i = 0; i < each.targets().length; i += 2) {
-                    long queue = each.targets()[i];
-                    boolean isNew =
-                            dispatcher.isNewPublisher(queue, id)
-                                    && added.add(Map.entry(queue, id.publisher()));
-                    if (dispatcher.isForgotten(queue, id)
-                            || (isNew && !dispatcher.hasRoomForPublishers(queue, added.size()))) {
-                        return true;
-                    }
-                }
-            }
-        }
-        return false;
-    }
-
     /// Returns [QueueCommand.Guard#space] for the target queues that reject publishes when full.
     private long[] neededSpace(boolean countsAcks) {
         Map<Long, long[]> space = new TreeMap<>();
@@ -293,6 +273,7 @@ final class QueueCommitStep {
 
     /// Apply thread only.
     private void onCommitted(CommitResult result) {
+        dispatcher.publisherReservations().onCompleted(this, role);
         if (role != null && !role.isDecider()) {
             dispatcher.preparedAcks().lock(role.id(), acked);
         } else if (result != CommitResult.DONE && result != CommitResult.REJECTED) {

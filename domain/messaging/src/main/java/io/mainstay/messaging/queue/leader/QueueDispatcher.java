@@ -63,6 +63,7 @@ public final class QueueDispatcher {
     private final QueueHousekeeper housekeeper;
     private final HandoffPublisher handoffs;
     private final PreparedAcks preparedAcks;
+    private final PublisherReservations publisherReservations;
     private final CommitRecovery commitRecovery;
     private final RepublishPause republishPause;
     private final DispatcherInbox inbox = new DispatcherInbox();
@@ -97,6 +98,7 @@ public final class QueueDispatcher {
         this.messageLoader = new MessageLoader(group, machine, context::executeRead);
         this.handoffs = new HandoffPublisher(this, machine.handoffs());
         this.preparedAcks = new PreparedAcks(this, machine.prepared());
+        this.publisherReservations = new PublisherReservations(machine, this::nowMs);
         this.commitRecovery = new CommitRecovery(this, group.id(), machine);
         this.delayedExchanges =
                 new DelayedExchangeManager(machine, new DelayedExchangeAdapter(this, context));
@@ -166,17 +168,8 @@ public final class QueueDispatcher {
         return commitRecovery.awaitedDeciders();
     }
 
-    /// See [QueueMachine#isForgotten].
-    boolean isForgotten(long queue, PublishId id) {
-        return machine.isForgotten(queue, id);
-    }
-
-    boolean isNewPublisher(long queue, PublishId id) {
-        return machine.isNewPublisher(queue, id);
-    }
-
-    boolean hasRoomForPublishers(long queue, int count) {
-        return machine.hasRoomForPublishers(queue, count, nowMs());
+    PublisherReservations publisherReservations() {
+        return publisherReservations;
     }
 
     boolean hasStored(long queue, PublishId id) {
@@ -491,6 +484,7 @@ public final class QueueDispatcher {
         republishPause.end();
         handoffs.onLeadershipLost();
         preparedAcks.onLeadershipLost();
+        publisherReservations.onLeadershipLost();
         commitRecovery.onLeadershipLost();
         dirty.clear();
         logWriter.onLeadershipLost();

@@ -163,8 +163,10 @@ final class PublishDeduplicator {
         trim(table.all(), 1, timeMs - IDLE_TIMEOUT_MS);
         trim(table.of(queue), MAX_PUBLISHERS_PER_QUEUE, usedUpToMs);
         if (table == applications) {
-            // The leader checks each transaction alone, so concurrent ones can exceed the room.
-            trim(table.all(), 2 * MAX_PUBLISHERS + table.queueCount(), Long.MAX_VALUE);
+            // A backstop. Single publishes, the leader's transactions and those that its
+            // predecessor has prepared can each have been admitted to the same room.
+            int max = 3 * (MAX_PUBLISHERS + RESERVED_PUBLISHERS);
+            trim(table.all(), max + table.queueCount(), Long.MAX_VALUE);
         }
     }
 

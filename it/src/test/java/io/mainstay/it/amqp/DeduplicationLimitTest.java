@@ -1,0 +1,92 @@
+package io.mainstay.it.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.AMQP.BasicProperties;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mainstay.it.EmbeddedNode;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Fills a raft group's deduplication state, which needs a node of its own.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class DeduplicationLimitTest {
+    private static final int TRANSACTIONS = 8;
+
+    /// One transaction fits, and two do not.
+    private static final int PUBLISHERS = 11_000;
+
+    @Test
+    void concurrentTransactionsShareTheLimitOfPublishers(@TempDir Path home) throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(home);
+                Connection connection = connect(node);
+                ExecutorService threads = Executors.newFixedThreadPool(TRANSACTIONS)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("orders", true, false, false, null);
+            List<Callable<Boolean>> commits = new ArrayList<>();
+            for (int i = 0; i < TRANSACTIONS; i++) {
+                Channel transacted = connection.createChannel();
+                publish(transacted, i, PUBLISHERS);
+                commits.add(() -> commit(transacted));
+            }
+            List<Boolean> results =
+                    threads.invokeAll(commits).stream().map(Future::resultNow).toList();
+            assertThat(results).containsOnlyOnce(true);
+
+            // The retry is deduplicated, and no transaction has kept its reservation.
+            publish(channel, results.indexOf(true), PUBLISHERS + 1_000);
+            channel.txCommit();
+            assertThat(channel.messageCount("orders")).isEqualTo(PUBLISHERS + 1_000);
+        }
+    }
+
+    private static Connection connect(EmbeddedNode node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(node.address());
+        factory.setPort(node.amqpPort());
+        return factory.newConnection();
+    }
+
+    private static void publish(Channel channel, int transaction, int publishers)
+            throws IOException {
+        channel.txSelect();
+        for (int i = 0; i < publishers; i++) {
+            Map<String, Object> headers =
+                    Map.of(
+                            "x-deduplication-publisher",
+                            transaction + "-" + i,
+                            "x-deduplication-sequence",
+                            1);
+            channel.basicPublish(
+                    "",
+                    "orders",
+                    new BasicProperties.Builder().deliveryMode(2).headers(headers).build(),
+                    new byte[0]);
+        }
+    }
+
+    private static boolean commit(Channel channel) {
+        try {
+            channel.txCommit();
+            return true;
+        } catch (IOException e) {
+            assertThat(e).rootCause().hasMessageContaining("partial tx completion");
+            return false;
+        }
+    }
+}
