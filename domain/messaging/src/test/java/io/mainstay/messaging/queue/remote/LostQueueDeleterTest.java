@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -93,6 +94,59 @@ class LostQueueDeleterTest implements SessionLink, QueueClusterView {
         advanceSeconds(5);
         assertThat(results).containsExactly(CommitResult.FAILED);
         assertThat(deletions).containsOnlyKeys(1L);
+    }
+
+    /// The queue's node never responds here, so every confirm is one for a dropped message.
+    @Test
+    void randomPartitionsNeverLeaveAGapInASurvivingQueue() {
+        int deleted = 0;
+        for (long seed = 0; seed < 200; seed++) {
+            deleted += new LostQueueDeleterTest().simulate(seed) ? 1 : 0;
+        }
+        assertThat(deleted).as("runs that deleted the queue").isBetween(20, 180);
+    }
+
+    /// Returns whether the queue was deleted.
+    private boolean simulate(long seed) {
+        Random random = new Random(seed);
+        long gracePeriodEndMs = LostQueueDeleter.NODE_LOST_TIMEOUT_MS;
+        publish();
+        for (int step = 0; step < 400; step++) {
+            switch (random.nextInt(50)) {
+                case 0 -> isIsolated = !isIsolated;
+                case 1 -> {
+                    isReachable = !isReachable;
+                    manager.onDisconnected(2);
+                }
+                case 2, 3 -> publish();
+                case 4, 5, 6 -> completeDeletion(random.nextBoolean());
+                default -> {}
+            }
+            boolean wasDeleting = !deletions.isEmpty();
+            nowMs += 100;
+            manager.tick();
+            if (!wasDeleting && !deletions.isEmpty()) {
+                assertThat(isIsolated || isReachable).as("seed %d", seed).isFalse();
+                assertThat(nowMs).as("seed %d", seed).isGreaterThanOrEqualTo(gracePeriodEndMs);
+                assertThat(deletions).containsOnlyKeys(1L);
+            }
+            if (isIsolated || isReachable) {
+                gracePeriodEndMs = nowMs + LostQueueDeleter.NODE_LOST_TIMEOUT_MS;
+            }
+            if (hasQueue(1)) {
+                assertThat(outcomes).as("seed %d", seed).isEmpty();
+            }
+        }
+        return !hasQueue(1);
+    }
+
+    private void completeDeletion(boolean succeeds) {
+        if (deletions.remove(1L) instanceof Consumer<Boolean> done) {
+            if (succeeds) {
+                queues.remove(1L);
+            }
+            done.accept(succeeds);
+        }
     }
 
     private void publish() {
