@@ -89,7 +89,7 @@ class MajorityLostTest {
             assertThat(run("cluster", "recover", "--data", data("two")).out())
                     .contains(
                             "knew 2 other nodes",
-                            "that have no replica on this node",
+                            "except those in " + data("two"),
                             "Nothing was changed");
             CliRunner.Result recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
