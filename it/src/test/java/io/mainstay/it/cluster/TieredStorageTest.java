@@ -142,11 +142,17 @@ class TieredStorageTest {
         return sum;
     }
 
-    private static void awaitEvicted(List<? extends TestNode> nodes) {
-        Conditions.await(
-                "eviction",
-                TIMEOUT,
-                () -> metric(nodes, "tier_evicted_bytes") >= 3 * TieredData.BYTES_EACH);
+    /// The deadline applies to each segment. Test JVMs have only the C1 compiler, so
+    /// all uploads together can take minutes on a busy machine.
+    private static void awaitEvicted(List<? extends TestNode> nodes) throws Exception {
+        double evicted;
+        while ((evicted = metric(nodes, "tier_evicted_bytes")) < 3 * TieredData.BYTES_EACH) {
+            double before = evicted;
+            Conditions.await(
+                    "eviction beyond " + (long) before + " bytes",
+                    TIMEOUT,
+                    () -> metric(nodes, "tier_evicted_bytes") > before);
+        }
     }
 
     private static void awaitFailures(List<? extends TestNode> nodes, int count) throws Exception {
