@@ -82,6 +82,7 @@ class ConsulEtcdUpgradeTest {
         cluster.awaitHealth();
     }
 
+    @SuppressWarnings("BanJNDI") // Reads only DNS records, from the test's own node.
     private static void awaitAddress(NodeProcess node, String service, String address) {
         String url = "dns://127.0.0.1:" + node.port("dns") + "/" + service + ".service.consul";
         Conditions.await(
