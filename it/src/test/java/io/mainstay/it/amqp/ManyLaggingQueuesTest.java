@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests a fanout to many queues, with publishers that do not wait for confirms and one channel
@@ -44,9 +45,9 @@ class ManyLaggingQueuesTest {
 
     private static final int ALL = PUBLISHERS * MESSAGES;
 
-    /// The time for all published messages to be enqueued. It allows for a memory alarm, which
+    /// The time in which some message must be enqueued. It allows for a memory alarm, which
     /// clears some seconds late.
-    private static final Duration PUBLISH_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
 
@@ -87,7 +88,7 @@ class ManyLaggingQueuesTest {
                 published.add(publish(channel));
             }
             for (Future<?> one : published) {
-                one.get(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                awaitWhileEnqueuing(node, one);
             }
             Conditions.await(
                     "some of it to be in hand",
@@ -125,6 +126,31 @@ class ManyLaggingQueuesTest {
             assertThat(overview.status()).isEqualTo(200);
             assertThat(node.process().log()).doesNotContain("OutOfMemoryError", "fenced");
         }
+    }
+
+    /// Publishers take turns, so even the first completes only after nearly all 15 million copies.
+    private static void awaitWhileEnqueuing(NodeProcess node, Future<?> publisher)
+            throws Exception {
+        double enqueued = 0;
+        while (true) {
+            try {
+                publisher.get(PROGRESS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            } catch (TimeoutException _) {
+                double before = enqueued;
+                enqueued = enqueuedMessages(node);
+                assertThat(enqueued).as("messages in all queues").isGreaterThan(before);
+            }
+        }
+    }
+
+    private static double enqueuedMessages(NodeProcess node) throws Exception {
+        return TestHttp.get(node.httpUrl() + "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("mainstay_queue_messages{state="))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     private static boolean isGone(Connection connection, String queue) throws IOException {
