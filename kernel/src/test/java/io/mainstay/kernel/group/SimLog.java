@@ -76,6 +76,15 @@ class SimLog extends JournalRaftLog implements RaftLog {
     }
 
     @Override
+    public void onReplayFinished() {
+        SimChecker.require(
+                isEmpty() || batchContaining(startOffset()) != null,
+                "group %d: the journal has lost the record of the log's start",
+                group);
+        super.onReplayFinished();
+    }
+
+    @Override
     public void truncateTo(long offset) {
         if (offset < endOffset().offset()) {
             checker.counts.truncations++;

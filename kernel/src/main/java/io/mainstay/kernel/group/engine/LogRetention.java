@@ -102,7 +102,10 @@ final class LogRetention {
 
     private void deleteLogBefore(OffsetAndEpoch snapshot) throws IOException {
         long before = group.journal.end();
-        group.log.deleteBeforeSnapshot(snapshot);
+        if (!group.log.deleteBeforeSnapshot(snapshot) && group.log.startOffset() > 0) {
+            // The start is unchanged, but its record may precede the first batch and be released.
+            group.log.writeStartRecord();
+        }
         store.rewrite();
         scheduleRelease(before);
         snapshots.deleteBefore(snapshot);

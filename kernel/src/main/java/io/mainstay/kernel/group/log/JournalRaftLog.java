@@ -130,6 +130,12 @@ public class JournalRaftLog implements RaftLog {
 
     /// Resets the high watermark after the replay: only the snapshot is known to be committed.
     public void onReplayFinished() {
+        if (batches.first() instanceof BatchRef first && first.baseOffset > startOffset) {
+            // 0.3.0 could release the only record of the log's start. A leader would then send
+            // these
+            // batches to a follower that needs the snapshot.
+            snapshots.earliestFrom(first.baseOffset).ifPresent(this::startAt);
+        }
         highWatermark = startOffset;
         endAtStart = endOffset;
     }
