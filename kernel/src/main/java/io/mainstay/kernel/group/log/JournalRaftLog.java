@@ -132,8 +132,7 @@ public class JournalRaftLog implements RaftLog {
     public void onReplayFinished() {
         if (batches.first() instanceof BatchRef first && first.baseOffset > startOffset) {
             // 0.3.0 could release the only record of the log's start. A leader would then send
-            // these
-            // batches to a follower that needs the snapshot.
+            // these batches to a follower that needs the snapshot.
             snapshots.earliestFrom(first.baseOffset).ifPresent(this::startAt);
         }
         highWatermark = startOffset;
