@@ -172,7 +172,13 @@ class DefinitionMemoryTest {
         Files.writeString(file, routes);
         CliRunner.Result result =
                 new InProcessCli(Map.of())
-                        .run("route", "import", file.toString(), "--server", node.httpUrl());
+                        .run(
+                                "route",
+                                "import",
+                                file.toString(),
+                                "--timeout=120",
+                                "--server",
+                                node.httpUrl());
         assertThat(result.exitCode()).as(result.toString()).isZero();
     }
 
