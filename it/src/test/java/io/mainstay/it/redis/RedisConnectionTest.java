@@ -361,6 +361,21 @@ class RedisConnectionTest {
     }
 
     @Test
+    void invalidationForAClosingTargetReportsABrokenRedirect() throws IOException {
+        try (var subscriber = new RawRedisSocket(node.redisPort())) {
+            String id = subscriber.call("CLIENT ID").substring(1);
+            client.call("HELLO 3", "CLIENT TRACKING ON REDIRECT " + id, "GET orphaned");
+            // The node keeps the socket open for a moment after its last reply.
+            subscriber.call("QUIT");
+            assertThat(client.call("SET orphaned 1")).isEqualTo("+OK");
+            assertThat(client.read()).isEqualTo(">2 tracking-redir-broken :" + id);
+            assertThat(client.call("CLIENT TRACKINGINFO")).contains("broken_redirect");
+            assertThat(client.call("CLIENT TRACKING ON", "CLIENT TRACKINGINFO"))
+                    .doesNotContain("broken_redirect");
+        }
+    }
+
+    @Test
     void monitorShowsTheCommandsOfEachScriptBehindIt() throws IOException {
         try (var monitor = new RawRedisSocket(node.redisPort())) {
             monitor.call("MONITOR");

@@ -32,6 +32,9 @@ final class ClientTracking {
 
     private @Nullable RedisConnection redirect;
 
+    /// Whether an invalidation could not be sent to [#redirect].
+    private boolean isRedirectBroken;
+
     /// Whether `CLIENT CACHING` applies to the next command or transaction.
     private boolean hasCachingException;
 
@@ -219,6 +222,7 @@ final class ClientTracking {
         }
         current = request;
         redirect = target;
+        isRedirectBroken = false;
         hasCachingException = false;
         return Reply.OK;
     }
@@ -243,16 +247,29 @@ final class ClientTracking {
         RedisConnection target = redirect;
         if (target == null) {
             send(connection, names);
-        } else if (target.channel().isActive()) {
+        } else {
             Principal user = connection.login().user();
             target.loop()
                     .execute(
                             () -> {
                                 if (belongsTo(target, user)) {
                                     send(target, names);
+                                } else {
+                                    connection.loop().execute(() -> onRedirectBroken(target, keys));
                                 }
                             });
-        } else if (connection.isResp3()) {
+        }
+    }
+
+    private void onRedirectBroken(RedisConnection target, List<Bytes> keys) {
+        ClientTracking latest = connection.tracking();
+        if (!target.equals(latest.redirect)) {
+            // The client has changed or reset its tracking meanwhile.
+            latest.onInvalidated(keys);
+            return;
+        }
+        isRedirectBroken = true;
+        if (connection.isResp3()) {
             connection.push(Reply.bulk("tracking-redir-broken"), Reply.of(redirectId()));
         }
     }
@@ -271,7 +288,7 @@ final class ClientTracking {
         if (hasCachingException) {
             flags.add(has("optin") ? "caching-yes" : "caching-no");
         }
-        if (redirect != null && !redirect.channel().isActive()) {
+        if (redirect != null && (isRedirectBroken || !redirect.channel().isActive())) {
             flags.add("broken_redirect");
         }
         return Replies.map(
