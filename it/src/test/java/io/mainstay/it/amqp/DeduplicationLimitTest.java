@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.IntUnaryOperator;
 
 /// Fills a raft group's deduplication state, which needs a node of its own.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -34,24 +35,59 @@ class DeduplicationLimitTest {
     @Test
     void concurrentTransactionsShareTheLimitOfPublishers(@TempDir Path home) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home);
-                Connection connection = connect(node);
-                ExecutorService threads = Executors.newFixedThreadPool(TRANSACTIONS)) {
+                Connection connection = connect(node)) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("orders", true, false, false, null);
-            List<Callable<Boolean>> commits = new ArrayList<>();
-            for (int i = 0; i < TRANSACTIONS; i++) {
-                Channel transacted = connection.createChannel();
-                publish(transacted, i, PUBLISHERS);
-                commits.add(() -> commit(transacted));
-            }
-            List<Boolean> results =
-                    threads.invokeAll(commits).stream().map(Future::resultNow).toList();
+            List<Boolean> results = commitConcurrently(connection, i -> i);
+
             assertThat(results).containsOnlyOnce(true);
 
             // The retry is deduplicated, and no transaction has kept its reservation.
             publish(channel, results.indexOf(true), PUBLISHERS + 1_000);
             channel.txCommit();
             assertThat(channel.messageCount("orders")).isEqualTo(PUBLISHERS + 1_000);
+        }
+    }
+
+    @Test
+    void concurrentRetriesShareTheirReservation(@TempDir Path home) throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(home);
+                Connection connection = connect(node)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("orders", true, false, false, null);
+
+            assertThat(commitConcurrently(connection, _ -> 0)).containsOnly(true);
+            assertThat(channel.messageCount("orders")).isEqualTo(PUBLISHERS);
+        }
+    }
+
+    @Test
+    void oneTransactionCannotTakeTheRoomOfOtherQueues(@TempDir Path home) throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(home);
+                Connection connection = connect(node)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("orders", true, false, false, null);
+            publish(channel, 0, 17_000);
+            assertThat(commit(channel)).isFalse();
+
+            Channel next = connection.createChannel();
+            publish(next, 1, 16_000);
+            next.txCommit();
+            assertThat(next.messageCount("orders")).isEqualTo(16_000);
+        }
+    }
+
+    /// Transactions with the same `prefix` have the same publishers.
+    private static List<Boolean> commitConcurrently(Connection connection, IntUnaryOperator prefix)
+            throws Exception {
+        List<Callable<Boolean>> commits = new ArrayList<>();
+        for (int i = 0; i < TRANSACTIONS; i++) {
+            Channel channel = connection.createChannel();
+            publish(channel, prefix.applyAsInt(i), PUBLISHERS);
+            commits.add(() -> commit(channel));
+        }
+        try (ExecutorService threads = Executors.newFixedThreadPool(TRANSACTIONS)) {
+            return threads.invokeAll(commits).stream().map(Future::resultNow).toList();
         }
     }
 

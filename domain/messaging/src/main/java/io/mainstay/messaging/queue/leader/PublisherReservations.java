@@ -20,13 +20,20 @@ import java.util.function.LongSupplier;
 /// leader's check until they are applied. Apply thread only.
 final class PublisherReservations {
 
-    private record Reservation(CommitId id, int publishers) {}
+    private record Window(long queue, String publisher) {}
+
+    private record Reservation(CommitId id, Set<Window> windows) {}
 
     private final QueueMachine machine;
     private final LongSupplier nowMs;
-    private final Map<QueueCommitStep, Integer> proposed = new HashMap<>();
+    private final Map<QueueCommitStep, Set<Window>> proposed = new HashMap<>();
     private final List<Reservation> prepared = new ArrayList<>();
-    private int reserved;
+
+    /// The number of transactions that have reserved each window.
+    private final Map<Window, Integer> reserved = new HashMap<>();
+
+    /// The number of reserved windows of each queue.
+    private final Map<Long, Integer> reservedByQueue = new HashMap<>();
 
     PublisherReservations(QueueMachine machine, LongSupplier nowMs) {
         this.machine = machine;
@@ -37,38 +44,57 @@ final class PublisherReservations {
     /// publisher does not fit.
     boolean reserve(QueueCommitStep step, List<TargetedMessage> messages) {
         releaseResolved();
-        Set<Map.Entry<Long, String>> added = new HashSet<>();
+        Set<Window> added = new HashSet<>();
         for (TargetedMessage each : messages) {
             if (each.message().publishId() instanceof PublishId id) {
                 for (int i = 0; i < each.targets().length; i += 2) {
                     long queue = each.targets()[i];
-                    boolean isNew =
-                            machine.isNewPublisher(queue, id)
-                                    && added.add(Map.entry(queue, id.publisher()));
-                    if (machine.isForgotten(queue, id) || (isNew && !fits(queue, added.size()))) {
+                    if (machine.isForgotten(queue, id)
+                            || (machine.isNewPublisher(queue, id)
+                                    && !tryAdd(new Window(queue, id.publisher()), added))) {
+                        release(added);
+
                         return false;
                     }
                 }
             }
         }
         if (!added.isEmpty()) {
-            proposed.put(step, added.size());
-            reserved += added.size();
+            proposed.put(step, added);
         }
         return true;
     }
 
-    private boolean fits(long queue, int publishers) {
-        return machine.hasRoomForPublishers(queue, reserved + publishers, nowMs.getAsLong());
+    private boolean tryAdd(Window window, Set<Window> added) {
+        if (!reserved.containsKey(window)) {
+            int own = reservedByQueue.getOrDefault(window.queue, 0);
+            if (!machine.hasRoomForPublisher(
+                    window.queue, reserved.size(), own, nowMs.getAsLong())) {
+                return false;
+            }
+            reservedByQueue.put(window.queue, own + 1);
+        }
+        if (added.add(window)) {
+            reserved.merge(window, 1, Integer::sum);
+        }
+        return true;
+    }
+
+    private void release(Set<Window> windows) {
+        for (Window window : windows) {
+            if (reserved.computeIfPresent(window, (_, n) -> n == 1 ? null : n - 1) == null) {
+                reservedByQueue.computeIfPresent(window.queue, (_, n) -> n == 1 ? null : n - 1);
+            }
+        }
     }
 
     /// Releases the step's room, unless its transaction is prepared.
     void onCompleted(QueueCommitStep step, @Nullable CommitRole role) {
-        if (proposed.remove(step) instanceof Integer publishers) {
+        if (proposed.remove(step) instanceof Set<Window> windows) {
             if (role != null && machine.prepared().contains(role.id())) {
-                prepared.add(new Reservation(role.id(), publishers));
+                prepared.add(new Reservation(role.id(), windows));
             } else {
-                reserved -= publishers;
+                release(windows);
             }
         }
     }
@@ -78,7 +104,7 @@ final class PublisherReservations {
             Reservation next = reservations.next();
             if (!machine.prepared().contains(next.id)) {
                 reservations.remove();
-                reserved -= next.publishers;
+                release(next.windows);
             }
         }
     }
@@ -86,6 +112,7 @@ final class PublisherReservations {
     void onLeadershipLost() {
         proposed.clear();
         prepared.clear();
-        reserved = 0;
+        reserved.clear();
+        reservedByQueue.clear();
     }
 }

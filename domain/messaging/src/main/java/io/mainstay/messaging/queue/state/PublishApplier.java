@@ -40,7 +40,7 @@ final class PublishApplier {
         /// Whether the queue could not tell this message, or its retry, from a duplicate.
         boolean isUntrackable(long queue, long timeMs) {
             return windows.isForgotten(queue, id)
-                    || (windows.needsRoom(queue, id) && !windows.hasRoom(queue, 1, timeMs));
+                    || (windows.needsRoom(queue, id) && !windows.hasRoom(queue, 0, 0, timeMs));
         }
     }
 

@@ -76,14 +76,17 @@ final class PublishDeduplicator {
         return id.tracksGaps() && window(queue, id.publisher()) == null;
     }
 
-    /// Whether `count` more windows of applications fit, the last of them for `queue`.
-    boolean hasRoom(long queue, int count, long timeMs) {
+    /// Whether one more window of an application fits in `queue`.
+    ///
+    /// @param reserved the windows of all queues that are admitted but not yet added
+    /// @param ownReserved those among them that belong to `queue`
+    boolean hasRoom(long queue, int reserved, int ownReserved, long timeMs) {
         // The queue's first window is exempt, so that a fan-out of any width fits.
-        int own = applications.of(queue).size();
+        int own = applications.of(queue).size() + ownReserved;
         int max = MAX_PUBLISHERS + (own < MAX_PUBLISHERS_PER_QUEUE ? RESERVED_PUBLISHERS : 0);
-        int excess = applications.all().size() - applications.queueCount() + count - max;
+        int excess = applications.all().size() - applications.queueCount() + reserved + 1 - max;
         return excess <= 0
-                || (own == 0 && count == 1)
+                || own == 0
                 || applications.all().stream()
                                 .limit(excess)
                                 .takeWhile(window -> timeMs - window.usedMs >= MIN_RETENTION_MS)

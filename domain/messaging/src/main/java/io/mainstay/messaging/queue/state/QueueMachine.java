@@ -185,8 +185,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     /// See [PublishDeduplicator#hasRoom].
-    public boolean hasRoomForPublishers(long queue, int count, long timeMs) {
-        return publishDeduplicator.hasRoom(queue, count, timeMs);
+    public boolean hasRoomForPublisher(long queue, int reserved, int ownReserved, long timeMs) {
+        return publishDeduplicator.hasRoom(queue, reserved, ownReserved, timeMs);
     }
 
     /// Apply thread only.
