@@ -91,6 +91,22 @@ class RedisLoginTest {
     }
 
     @Test
+    void trackingClientsNoticeThatTheirTargetHasAnotherUser() throws Exception {
+        try (var target = node.redis("shop");
+                var resp2 = node.redis("shop");
+                var resp3 = node.redis("shop")) {
+            String id = target.call("CLIENT ID").substring(1);
+            resp2.call("CLIENT TRACKING ON REDIRECT " + id, "GET price");
+            resp3.call("HELLO 3", "CLIENT TRACKING ON REDIRECT " + id, "GET price");
+            assertThat(target.call("HELLO 3 AUTH lead" + PASSWORD, "SET price 2")).endsWith("+OK");
+
+            assertThat(resp3.read()).isEqualTo(">2 tracking-redir-broken :" + id);
+            assertThat(resp2.read()).isEqualTo(RawRedisSocket.CLOSED);
+            assertThat(target.call("PING")).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
     void idleConnectionsEndWithTheirPermission() throws Exception {
         node.createUser("former", "SERVICE");
         try (var blocked = node.redis("former")) {

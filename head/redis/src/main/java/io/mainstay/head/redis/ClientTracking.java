@@ -255,22 +255,31 @@ final class ClientTracking {
                                 if (belongsTo(target, user)) {
                                     send(target, names);
                                 } else {
-                                    connection.loop().execute(() -> onRedirectBroken(target, keys));
+                                    boolean isOpen = target.isOpen();
+                                    connection
+                                            .loop()
+                                            .execute(() -> onRedirectBroken(target, isOpen, keys));
                                 }
                             });
         }
     }
 
-    private void onRedirectBroken(RedisConnection target, List<Bytes> keys) {
+    private void onRedirectBroken(RedisConnection target, boolean isTargetOpen, List<Bytes> keys) {
         ClientTracking latest = connection.tracking();
         if (!target.equals(latest.redirect)) {
             // The client has changed or reset its tracking meanwhile.
-            latest.onInvalidated(keys);
+            if (latest.current != null) {
+                connection.onInvalidated(keys);
+            }
+
             return;
         }
         isRedirectBroken = true;
         if (connection.isResp3()) {
             connection.push(Reply.bulk("tracking-redir-broken"), Reply.of(redirectId()));
+        } else if (isTargetOpen) {
+            // A RESP2 client drops its cache only when one of its two connections closes.
+            connection.drain();
         }
     }
 
