@@ -32,7 +32,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /// Feeds the [NodeHistory]: samples the metrics at each step, and checks for state changes every
 /// second.
@@ -54,7 +53,7 @@ public final class HistorySampler implements AutoCloseable {
             ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean extended
                     ? extended
                     : null;
-    private final TreeSet<String> downGroups = new TreeSet<>();
+    private final RaftGroupEventReporter groupEvents;
     private final ProtectionEventReporter protection;
     private final LostServiceTracker lostServices;
     private final ReplicationMonitor replication;
@@ -94,6 +93,9 @@ public final class HistorySampler implements AutoCloseable {
                         registry,
                         lostServices,
                         text -> history.recordEvent(HistoryEvent.Kind.REGISTRY, text));
+        this.groupEvents =
+                new RaftGroupEventReporter(
+                        text -> history.recordEvent(HistoryEvent.Kind.RAFT_GROUP, text));
         this.protection =
                 new ProtectionEventReporter(
                         text -> history.recordEvent(HistoryEvent.Kind.PROTECTION, text));
@@ -131,23 +133,13 @@ public final class HistorySampler implements AutoCloseable {
     }
 
     private void checkGroups() {
-        List<RaftGroup> inUse =
-                groups.hosted().stream()
-                        .filter(group -> !replication.isInTransit(groups.nodeId(), group.id()))
-                        .toList();
-        downGroups.retainAll(inUse.stream().map(RaftGroup::name).toList());
-        for (RaftGroup group : inUse) {
-            RaftGroup.Role role = group.status().role();
-            if (!role.hasLeader() && downGroups.add(group.name())) {
-                history.recordEvent(
-                        HistoryEvent.Kind.RAFT_GROUP,
-                        "Raft group %s is out of service: %s".formatted(group.name(), role));
-            } else if (role.hasLeader() && downGroups.remove(group.name())) {
-                history.recordEvent(
-                        HistoryEvent.Kind.RAFT_GROUP,
-                        "Raft group %s is back in service".formatted(group.name()));
+        Map<String, RaftGroup.Role> roles = new LinkedHashMap<>();
+        for (RaftGroup group : groups.hosted()) {
+            if (!replication.isInTransit(groups.nodeId(), group.id())) {
+                roles.put(group.name(), group.status().role());
             }
         }
+        groupEvents.tick(platform.clock().nanoTime(), roles);
     }
 
     private void checkProtection() {
@@ -197,7 +189,7 @@ public final class HistorySampler implements AutoCloseable {
         set(values, HistorySeries.MEMORY_LIMIT, alarm.memory().limitBytes());
         set(values, HistorySeries.MEMORY_ALARM, alarm.memory().isLow() ? 1 : 0);
         set(values, HistorySeries.DISK_ALARM, alarm.isDiskLow() ? 1 : 0);
-        set(values, HistorySeries.GROUPS_DOWN, downGroups.size());
+        set(values, HistorySeries.GROUPS_DOWN, groupEvents.downCount());
         try {
             set(values, HistorySeries.DISK_FREE, platform.disk().usableBytes());
         } catch (IOException unknown) {
