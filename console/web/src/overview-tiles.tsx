@@ -1,8 +1,9 @@
 import { api, type Overview, type Protection } from "./api";
+import { type KvStore, kvApi } from "./api/kv";
 import { protectedScopes } from "./banners";
 import { ago, bytes, count, pluralize } from "./format";
 import { link, linkWithParams } from "./hash-router";
-import { t } from "./i18n";
+import { t, verbatim } from "./i18n";
 import { live } from "./live";
 import { Tile } from "./page-parts";
 import { usePolled } from "./polling";
@@ -54,6 +55,25 @@ function ProtocolTiles() {
       <Tile name="MQTT" href={link("mqtt")} value={connections("mqtt")} note={t("count|connected")} />
       <Tile name="JMS (OpenWire)" href={link("jms")} value={connections("openwire")} note={t("count|connected")} />
       <Tile name="STOMP" href={linkWithParams({ protocol: "stomp" }, "connections")} value={connections("stomp")} note={t("count|connected")} />
+      {/* The roles that may write are also those that may list keys. */}
+      {live.canWrite ? (
+        <>
+          <KeyCountTile name={t("etcd keys")} store="etcd" />
+          <KeyCountTile name={t("Consul keys")} store="consul" />
+        </>
+      ) : (
+        <>
+          <Tile name={verbatim("etcd")} href={link("etcd", "leases")} value={connections("etcd")} note={t("count|connected")} />
+          <Tile name={verbatim("Consul")} href={link("consul", "leases")} value={connections("consul")} note={t("count|connected")} />
+        </>
+      )}
     </>
   );
+}
+
+/** Counts the keys in the selected namespace, because the overview has only the sum of both stores. */
+function KeyCountTile({ name, store }: { name: string; store: KvStore }) {
+  const { namespace } = live;
+  const { value } = usePolled(`${store} ${namespace}`, () => kvApi.keyCount(store), 0, POLL_INTERVAL_MS);
+  return <Tile name={name} href={link(store)} value={known(value ?? undefined)} note={t("in {namespace}", { namespace })} />;
 }

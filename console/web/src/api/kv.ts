@@ -18,6 +18,7 @@ function ifUnchanged({ modRevision }: schema.KvKey): Record<string, string> {
 export const kvApi = {
   keys: (store: KvStore, cursor: string, prefix: string) =>
     call<schema.KvKeys>("GET", `kv/keys?store=${store}&pageSize=${PAGE_SIZE}&cursor=${name(cursor)}&prefix=${name(prefix)}`),
+  keyCount: async (store: KvStore) => (await call<schema.KvKeys>("GET", `kv/keys?store=${store}&pageSize=1`)).total,
   key: (store: KvStore, key: string) => call<schema.KvKey>("GET", keyPath(store, key)),
   create: (store: KvStore, key: string, value: string) => call("PUT", keyPath(store, key), { value }, { "If-None-Match": "*" }),
   update: (store: KvStore, old: schema.KvKey, value: string) => call("PUT", keyPath(store, old.key), { value }, ifUnchanged(old)),

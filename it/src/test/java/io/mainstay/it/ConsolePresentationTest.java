@@ -80,9 +80,46 @@ class ConsolePresentationTest {
                 var stomp = new RawStompClient(node.port("stomp"))) {
             redis.call("SET a 1", "SELECT 3", "SET b 2");
             stomp.connect("");
+            put("kv/keys/a?store=etcd", Map.of("value", "1"));
+            put("kv/keys/b?store=etcd", Map.of("value", "2"));
+            put("kv/keys/c?store=consul", Map.of("value", "3"));
             open("overview");
             browser.awaitText(".tiles > div", "Redis keys\n2");
             browser.awaitText(".tiles > div", "STOMP\n1");
+            browser.awaitText(".tiles > div", "etcd keys\n2");
+            browser.awaitText(".tiles > div", "Consul keys\n1");
+            browser.click("etcd keys");
+            browser.awaitText("h1", "etcd");
+            open("overview");
+            browser.click("Consul keys");
+            browser.awaitText("h1", "Consul");
+        }
+    }
+
+    @Test
+    void tilesOfAViewerCountConnectionsInsteadOfKeys(@TempDir Path home) throws Exception {
+        try (EmbeddedNode closed = EmbeddedNode.start(home)) {
+            String users = closed.httpUrl() + "/api/v1/users/";
+            TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}");
+            TestHttp.Response created =
+                    TestHttp.call(
+                            "PUT",
+                            users + "eve",
+                            "{\"password\":\"eve password\",\"role\":\"VIEWER\"}",
+                            "application/json",
+                            "Authorization",
+                            "Basic cm9vdDpyb290IHBhc3N3b3Jk");
+            assertThat(created.status()).as(created.body()).isEqualTo(201);
+            try (HeadlessBrowser viewer = HeadlessBrowser.open()) {
+                viewer.navigate(closed.httpUrl());
+                viewer.awaitText("h1", "Sign in");
+                viewer.fill("user", "eve");
+                viewer.fill("password", "eve password");
+                viewer.click("Sign in");
+                viewer.awaitText(".tiles > div", "etcd\n0");
+                viewer.awaitText(".tiles > div", "Consul\n0");
+                assertThat(viewer.errors()).noneMatch(line -> line.contains("kv/keys"));
+            }
         }
     }
 
