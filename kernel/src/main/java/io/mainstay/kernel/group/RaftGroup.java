@@ -126,6 +126,13 @@ public interface RaftGroup {
         return false;
     }
 
+    /// Whether this replica was [fenced permanently][#isPermanentlyFenced] before it had loaded its
+    /// snapshot and replayed its log. Its views may then lack writes that it served before the
+    /// restart, so they must not be read.
+    default boolean isIncomplete() {
+        return false;
+    }
+
     /// Returns the latest term that this replica knows, or -1.
     default int term() {
         return -1;

@@ -84,6 +84,12 @@ public interface ServiceRegistry {
         return false;
     }
 
+    /// Whether every scope [is known][#isKnown]: the registry is not sharded, and this node has
+    /// loaded all of it. Cheaper than a check of one scope.
+    default boolean isComplete() {
+        return true;
+    }
+
     /// Whether [#view] and [#instance] have all of a scope. Otherwise what they lack may still exist.
     /// The call starts loading the scope, and keeps it cached for a while.
     default boolean isKnown(ReadScope scope) {

@@ -103,6 +103,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private final RegistryShards shards;
     private final LeaseRouting routing;
     private final StoreMemory memory;
+    private final IncompleteReplicas incomplete;
     private final Map<Integer, RegistryMachine> machines;
     private final List<Threads.Handle> running = new ArrayList<>();
     private volatile @Nullable LeaseRpcService leaseRpc;
@@ -115,6 +116,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             MemoryTree tree) {
         this.platform = platform;
         this.groups = groups;
+        this.incomplete = new IncompleteReplicas(groups);
         this.config = config;
         this.createdNanos = platform.clock().nanoTime();
         this.table = new LeaseTable(platform.clock()::nanoTime);
@@ -249,6 +251,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     ///
     /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
+        incomplete.start();
         leaseManager.start(
                 rpc, routing::leaders, routing::voters, () -> acceptsFormatLevel(FormatLevel.V0_4));
         leaseRpc =
@@ -563,7 +566,12 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     ServiceInstancesView subscribedView(ServiceName name) {
-        return isSharded() ? shards.loader().subscribedView(name) : local.committedView(name);
+        if (isSharded()) {
+            return shards.loader().subscribedView(name);
+        }
+        return incomplete.holds(name)
+                ? ServiceInstancesView.empty(name, -1)
+                : local.committedView(name);
     }
 
     /// Evicts an instance whose session ended, unless its lease has another holder by now, or it
@@ -578,16 +586,23 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
+    public boolean isComplete() {
+        return !isSharded() && incomplete.isEmpty();
+    }
+
+    @Override
     public boolean isKnown(ReadScope scope) {
-        return !isSharded() || shards.loader().isKnown(scope);
+        return isSharded() ? shards.loader().isKnown(scope) : !incomplete.affects(scope);
     }
 
     @Override
     public void load(ReadScope scope, Consumer<Result<Result.Empty>> done) {
         if (isKnown(scope)) {
             done.accept(Result.DONE);
-        } else {
+        } else if (isSharded()) {
             shards.loader().load(scope, false, done);
+        } else {
+            done.accept(IncompleteReplicas.UNAVAILABLE);
         }
     }
 
@@ -605,7 +620,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public boolean mayExist(ServiceName name) {
         return isSharded()
                 ? shards.directory().mayExist(name)
-                : ServiceRegistry.super.mayExist(name);
+                : ServiceRegistry.super.mayExist(name) || incomplete.holds(name);
     }
 
     @Override

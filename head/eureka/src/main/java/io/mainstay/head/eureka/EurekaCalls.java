@@ -82,7 +82,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                 request.routed(parsed.resource().route());
             }
             if (EurekaAuthorizer.canAccessNamespace(principal, request.method(), parsed)) {
-                ReadScope scope = inbound.isSharded() ? scopeOf(parsed, request.method()) : null;
+                ReadScope scope = inbound.isComplete() ? null : scopeOf(parsed, request.method());
                 if (scope == null || inbound.isKnown(scope)) {
                     dispatch(request, parsed);
                 } else {

@@ -88,6 +88,11 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     }
 
     @Override
+    public boolean isComplete() {
+        return registry.isComplete();
+    }
+
+    @Override
     public boolean isKnown(ReadScope scope) {
         return registry.isKnown(scope);
     }

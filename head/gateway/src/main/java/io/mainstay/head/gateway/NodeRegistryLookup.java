@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 record NodeRegistryLookup(ServiceRegistry registry) implements UpstreamLoadBalancer.RegistryLookup {
     @Override
     public @Nullable ServiceInstancesView of(String namespace, String service) {
-        return registry.isSharded() && !registry.isKnown(ReadScope.ofService(namespace, service))
+        return !registry.isComplete() && !registry.isKnown(ReadScope.ofService(namespace, service))
                 ? null
                 : registry.view(namespace).service(service);
     }
@@ -29,7 +29,7 @@ record NodeRegistryLookup(ServiceRegistry registry) implements UpstreamLoadBalan
     @Override
     public @Nullable CompletableFuture<Result<Result.Empty>> load(
             String namespace, String service) {
-        if (!registry.isSharded()) {
+        if (registry.isComplete()) {
             return null;
         }
         ReadScope scope = ReadScope.ofService(namespace, service.toUpperCase(Locale.ROOT));

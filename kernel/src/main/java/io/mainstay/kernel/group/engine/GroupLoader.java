@@ -170,6 +170,7 @@ public final class GroupLoader {
             storage.payloads().discardReplayed();
         }
         storage.log().onReplayFinished();
+        group.recoveredOffset = storage.log().endOffset().offset() - 1;
         SnapshotListener snapshotListener =
                 (snapshot, timeMs) ->
                         group.scheduler.runOnDriver(

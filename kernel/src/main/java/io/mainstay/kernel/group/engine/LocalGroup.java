@@ -128,6 +128,9 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// a while.
     volatile long publishedOffset = -1;
 
+    /// The last offset that the log had when this replica was loaded. Set before the engine exists.
+    volatile long recoveredOffset = -1;
+
     long completePayloadsEnd;
 
     /// The time of the last fetch by node, only for replicas whose log reaches this replica's
@@ -400,6 +403,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
                 ? !soleVoter
                         && peers.peers().stream().anyMatch(node -> peers.versionsOf(node) != null)
                 : remoteTail.isActive() && !remoteTail.isFollowing() && hasLiveLeader;
+    }
+
+    @Override
+    public boolean isIncomplete() {
+        return isPermanentlyFenced() && publishedOffset < recoveredOffset;
     }
 
     @Override
