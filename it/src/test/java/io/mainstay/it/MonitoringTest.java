@@ -12,6 +12,7 @@ import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -325,6 +326,19 @@ class MonitoringTest {
                                 node.httpUrl());
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         assertThat(ended.out()).contains(" is healthy, up ", "The node started");
+    }
+
+    @Test
+    void historyReportsAnInstanceThatChangesJustAfterItsRegistration() throws Exception {
+        EurekaTestClient eureka = new EurekaTestClient(node.eurekaUrl());
+        assertThat(eureka.register("ORDERS", "a", 3_600)).isEqualTo(204);
+        String update = eureka.url() + "apps/ORDERS/a/metadata?version=2";
+        assertThat(TestHttp.call("PUT", update, "").status()).isEqualTo(200);
+
+        Conditions.await(
+                "the event",
+                TIMEOUT,
+                () -> get(node.httpUrl() + "/api/v1/history").contains("ORDERS: 1 added"));
     }
 
     @Test

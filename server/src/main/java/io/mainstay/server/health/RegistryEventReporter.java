@@ -34,7 +34,7 @@ final class RegistryEventReporter {
     private final ServiceRegistry registry;
     private final Consumer<String> sink;
     private final LostServiceTracker lostServices;
-    private final Map<String, Long> lastSequences = new HashMap<>();
+    private final Map<String, RegistryView> lastViews = new HashMap<>();
     private final Map<Service, Counts> unreported = new LinkedHashMap<>();
     private @Nullable Map<Service, Size> sizes;
     private int overflowChanges;
@@ -59,7 +59,7 @@ final class RegistryEventReporter {
         this.lostServices = lostServices;
         this.sink = sink;
         for (String namespace : registry.namespaces()) {
-            lastSequences.put(namespace, registry.view(namespace).sequence());
+            lastViews.put(namespace, registry.view(namespace));
         }
     }
 
@@ -81,21 +81,45 @@ final class RegistryEventReporter {
 
     private void countRecentChanges() {
         TreeSet<String> namespaces = new TreeSet<>(registry.namespaces());
-        namespaces.addAll(lastSequences.keySet());
+        namespaces.addAll(lastViews.keySet());
         for (String namespace : namespaces) {
             RegistryView view = registry.view(namespace);
-            long last = lastSequences.getOrDefault(namespace, 0L);
+            RegistryView last = lastViews.get(namespace);
+            Map<String, Integer> growth = new LinkedHashMap<>();
             for (Change change : view.recent()) {
-                if (change.sequence() > last) {
+                if (last == null || change.sequence() > last.sequence()) {
                     count(change);
+                    growth.merge(change.instance().key().service(), growthOf(change), Integer::sum);
                 }
             }
+            // A view has only the last change of an instance, which can hide its registration.
+            growth.forEach(
+                    (name, counted) -> {
+                        int hidden = sizeOf(view, name) - sizeOf(last, name) - counted;
+                        if (hidden > 0) {
+                            countsOf(new Service(namespace, name)).added += hidden;
+                        }
+                    });
             if (view.services().isEmpty() && view.recent().isEmpty()) {
-                lastSequences.remove(namespace);
+                lastViews.remove(namespace);
             } else {
-                lastSequences.put(namespace, view.sequence());
+                lastViews.put(namespace, view);
             }
         }
+    }
+
+    private static int growthOf(Change change) {
+        return switch (change.kind()) {
+            case ADDED -> 1;
+            case DELETED -> -1;
+            case MODIFIED -> 0;
+        };
+    }
+
+    private static int sizeOf(@Nullable RegistryView view, String name) {
+        return view != null && view.service(name) instanceof ServiceInstancesView service
+                ? service.count()
+                : 0;
     }
 
     /// A node sees only the net change of the services that it does not hold.
