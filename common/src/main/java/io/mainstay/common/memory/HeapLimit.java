@@ -54,7 +54,7 @@ public enum HeapLimit {
             Share.of(8),
             "Size of a tree above which it takes no cache entries or idempotency keys"),
     ZNODE_DELETION(Unit.BYTES, Share.of(4), "The paths of one recursive delete"),
-    ROUTE_FILE(Unit.BYTES, Share.of(32), "One route file"),
+    ROUTE_FILE(Unit.BYTES, new Share(32, 0, 16 << 20), "One route file"),
     ROUTE_FILE_VALUES(Unit.ITEMS, new Share(3_500, 0, 2_000_000), "Properties of a route file"),
     ROUTE_FILE_CHARS(
             Unit.ITEMS, new Share(20, 0, 64 << 20), "Characters of a route file, with aliases");

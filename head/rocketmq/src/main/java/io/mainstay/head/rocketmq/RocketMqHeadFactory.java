@@ -32,7 +32,7 @@ public final class RocketMqHeadFactory implements HeadFactory {
                     Setting.Type.TEXT,
                     "rocketmq.advertised-host",
                     "",
-                    "Host, or host:port, at which RocketMQ clients reach this node's broker port. Empty: the address that a client connected to.");
+                    "Host, or host:port, at which RocketMQ clients reach this node's broker port. If empty, advertised-host, or the address that the client connected to.");
     private static final Setting DIRECT_IN_SUBNET =
             Setting.of(
                     Setting.Type.SWITCH,
