@@ -238,7 +238,7 @@ public record NodeHealth(
     /// Builds one message for any number of groups. The first group's name is enough to find the
     /// cause in the log.
     static String groupsDown(String name, RaftGroup.Role role, int more) {
-        return "Raft group %s is out of service (%s)%s: the services and queues in %s accept no changes"
+        return "Raft group %s is out of service (%s)%s: the data in %s accepts no changes, and reads can fail"
                 .formatted(
                         name,
                         role,

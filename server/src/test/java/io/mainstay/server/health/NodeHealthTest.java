@@ -12,9 +12,9 @@ class NodeHealthTest {
     void severalDownRaftGroupsProduceOneMessage() {
         assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 0))
                 .isEqualTo(
-                        "Raft group meta is out of service (FENCED): the services and queues in it accept no changes");
+                        "Raft group meta is out of service (FENCED): the data in it accepts no changes, and reads can fail");
         assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 17))
                 .isEqualTo(
-                        "Raft group meta is out of service (FENCED), and 17 more: the services and queues in them accept no changes");
+                        "Raft group meta is out of service (FENCED), and 17 more: the data in them accepts no changes, and reads can fail");
     }
 }
