@@ -38,7 +38,7 @@ import javax.naming.ServiceUnavailableException;
 import javax.naming.directory.InitialDirContext;
 
 /// A node that cannot load the snapshot of one services group reports an error for that group's
-/// services, and serves the others.
+/// services and keys, and serves the other services.
 class IncompleteRegistryTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -81,6 +81,7 @@ class IncompleteRegistryTest {
         return EmbeddedNode.start(
                 directory,
                 ConsulClient.ENABLED,
+                "etcd.enabled=true",
                 "dns.enabled=true",
                 "dns.namespaces=default",
                 "gateway.port=" + gatewayPort);
@@ -101,11 +102,13 @@ class IncompleteRegistryTest {
             assertUnavailable(node, AFFECTED);
             assertServed(node, UNAFFECTED);
             assertSubscribersWait(node, AFFECTED, UNAFFECTED);
+            assertThat(staleKeyStatuses(node)).containsExactly(500, 500, 500, 503);
         }
 
         Files.write(snapshot, intact);
         try (TestNode node = start()) {
             assertThat(wholeRegistryStatuses(node)).containsOnly(200);
+            assertThat(staleKeyStatuses(node)).containsOnly(200);
             for (String service : SERVICES) {
                 assertServed(node, service);
             }
@@ -160,6 +163,16 @@ class IncompleteRegistryTest {
                 status(node.eurekaUrl() + "apps/delta"),
                 status(node.httpUrl() + "/api/v1/registry/services"),
                 status(url(node, "consul") + "/v1/catalog/services?stale"));
+    }
+
+    private static List<Integer> staleKeyStatuses(TestNode node) throws Exception {
+        String consul = url(node, "consul");
+        String serializable = "{\"key\":\"YQ==\",\"serializable\":true}";
+        return List.of(
+                status(consul + "/v1/kv/filler?stale"),
+                status(consul + "/v1/kv/?stale&keys&index=1&wait=1s"),
+                status(consul + "/v1/session/list?stale"),
+                TestHttp.call("POST", url(node, "etcd") + "/v3/kv/range", serializable).status());
     }
 
     private static List<String> lookups(TestNode node, String service) {

@@ -12,8 +12,13 @@ import java.util.function.Consumer;
 public interface KvStore {
     KvStoreId id();
 
-    /// Returns this node's view, which may lag.
+    /// Returns this node's view, which may lag. It has the stored keys only after a successful
+    /// [#read] or [#readLocal].
     KvView localView();
+
+    /// Returns this node's view for a read that may be stale, or a rejection if the node could not
+    /// load its replica.
+    Result<KvView> readLocal();
 
     /// Returns a view with every write that was acknowledged before this call.
     void read(Consumer<Result<KvView>> done);

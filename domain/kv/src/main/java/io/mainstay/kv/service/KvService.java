@@ -140,6 +140,14 @@ public final class KvService implements KvStores {
         return machine.state();
     }
 
+    Result<KvState> readLocal() {
+        return group.isIncomplete()
+                ? new Result.Rejected<>(
+                        Result.Kind.UNAVAILABLE,
+                        "This node could not load the raft group of the keys; see `mainstay status`.")
+                : new Result.Applied<>(state());
+    }
+
     KvWatchTable watches() {
         return watches;
     }
@@ -157,8 +165,9 @@ public final class KvService implements KvStores {
     }
 
     void read(Consumer<Result<KvState>> done) {
-        if (group.isReadableNow()) {
-            done.accept(new Result.Applied<>(state()));
+        // An incomplete replica never becomes readable, so its reads fail without a wait.
+        if (group.isReadableNow() || group.isIncomplete()) {
+            done.accept(readLocal());
             return;
         }
         barrier.await(

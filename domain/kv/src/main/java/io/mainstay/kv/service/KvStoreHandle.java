@@ -35,6 +35,11 @@ record KvStoreHandle(KvService service, KvStoreId id) implements KvStore {
     }
 
     @Override
+    public Result<KvView> readLocal() {
+        return service.readLocal().map(state -> state.view(id));
+    }
+
+    @Override
     public void read(Consumer<Result<KvView>> done) {
         service.read(result -> done.accept(result.map(state -> state.view(id))));
     }
@@ -153,7 +158,7 @@ record KvStoreHandle(KvService service, KvStoreId id) implements KvStore {
 
     @Override
     public Result<KvWatch> watch(KvRange range, long fromRevision, Runnable onReady) {
-        return service.watches().open(id, range, fromRevision, onReady);
+        return readLocal().flatMap(_ -> service.watches().open(id, range, fromRevision, onReady));
     }
 
     @Override

@@ -12,10 +12,8 @@ public interface QuerySource<S> {
     /// Completes once this node has every acknowledged change.
     CompletableFuture<?> awaitCurrent();
 
-    /// Completes once this node has any state.
-    default CompletableFuture<?> awaitKnown() {
-        return CompletableFuture.completedFuture(true);
-    }
+    /// Completes once this node has any state, and fails if it cannot load any.
+    CompletableFuture<?> awaitKnown();
 
     /// @param since an index that any node has returned, or 0
     Reading<S> read(long since);

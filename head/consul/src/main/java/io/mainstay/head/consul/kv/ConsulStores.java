@@ -23,4 +23,9 @@ final class ConsulStores {
         store.read(view::complete);
         return view.thenApply(ConsulException::unwrap);
     }
+
+    static CompletableFuture<KvView> readLocal(KvStore store) {
+        return CompletableFuture.completedFuture(store.readLocal())
+                .thenApply(ConsulException::unwrap);
+    }
 }

@@ -40,6 +40,11 @@ record KeySource(KvStore store, String key, boolean isPrefix, PooledCache<KeySou
     }
 
     @Override
+    public CompletableFuture<?> awaitKnown() {
+        return ConsulStores.readLocal(store);
+    }
+
+    @Override
     public QuerySource.Reading<KvView> read(long since) {
         // Read before the view, so that it is not ahead of it.
         Scan last = isPrefix ? scans.get(this) : null;

@@ -14,6 +14,11 @@ record SessionSource(KvStore store, SessionMonitor monitor) implements QuerySour
     }
 
     @Override
+    public CompletableFuture<?> awaitKnown() {
+        return ConsulStores.readLocal(store);
+    }
+
+    @Override
     public QuerySource.Reading<KvView> read(long since) {
         KvView view = store.localView();
         long index = monitor.indexOf(view);

@@ -73,6 +73,7 @@ record EtcdKvHandler(int maxOperations) {
                 write(call, request, operation, unwrap);
             }
         } else if (isSerializable(request)) {
+            var _ = EtcdErrors.valueOf(call.store().readLocal());
             read(call, request, operation, unwrap);
         } else {
             call.store().read(call.then(_ -> read(call, request, operation, unwrap)));
