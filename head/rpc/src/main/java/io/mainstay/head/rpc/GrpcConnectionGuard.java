@@ -27,6 +27,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
     private static final int DECODER_BYTES = 64 << 10;
 
     private final GrpcBudget budget;
+    private final GrpcSockets sockets;
     private final ProtocolTraffic protocol;
     private final boolean isTls;
     private final GrpcHttp2ConnectionHandler http2;
@@ -40,11 +41,13 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     private GrpcConnectionGuard(
             GrpcBudget budget,
+            GrpcSockets sockets,
             ProtocolTraffic protocol,
             boolean isTls,
             GrpcHttp2ConnectionHandler http2,
             ChannelHandler negotiation) {
         this.budget = budget;
+        this.sockets = sockets;
         this.protocol = protocol;
         this.isTls = isTls;
         this.http2 = http2;
@@ -54,6 +57,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
     /// Returns a negotiator that guards each connection. gRPC has no other access to a connection's pipeline.
     static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
             GrpcBudget budget,
+            GrpcSockets sockets,
             ProtocolTraffic protocol,
             @Nullable SslContext tls,
             boolean isTlsOptional) {
@@ -77,7 +81,8 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
                                                 InternalProtocolNegotiators.serverPlaintext()
                                                         .newHandler(http2))
                                 : delegate.newHandler(http2);
-                return new GrpcConnectionGuard(budget, protocol, tls != null, http2, negotiation);
+                return new GrpcConnectionGuard(
+                        budget, sockets, protocol, tls != null, http2, negotiation);
             }
 
             @Override
@@ -107,6 +112,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
             return;
         }
         account = opened;
+        sockets.add(context);
         context.channel().closeFuture().addListener(_ -> onClosed(opened));
         if (isTls) {
             handshake =

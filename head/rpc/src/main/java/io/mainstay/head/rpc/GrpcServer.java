@@ -91,6 +91,7 @@ public final class GrpcServer implements Head {
     /// Not grpc-java's shared ones, on which a slow call would delay the heartbeats of other protocols.
     private final EventLoopGroup loops;
 
+    private final GrpcSockets sockets = new GrpcSockets();
     private final List<GrpcConnectionAdopter> adopters = new CopyOnWriteArrayList<>();
     private final List<Server> servers = new CopyOnWriteArrayList<>();
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
@@ -258,7 +259,8 @@ public final class GrpcServer implements Head {
             NettyServerBuilder builder, @Nullable SslContext tls, boolean isTlsOptional) {
         builder.directExecutor()
                 .protocolNegotiator(
-                        GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))
+                        GrpcConnectionGuard.negotiator(
+                                budget, sockets, traffic, tls, isTlsOptional))
                 .addStreamTracerFactory(ACCOUNTS)
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
@@ -289,11 +291,19 @@ public final class GrpcServer implements Head {
         return List.copyOf(endpoints);
     }
 
-    /// Stops accepting calls and cancels the open ones. Idempotent.
+    /// Stops accepting calls and closes the connections. Idempotent.
+    ///
+    /// Clients see `UNAVAILABLE`, and reconnect. If gRPC ended the calls, they would see `CANCELLED`,
+    /// after which etcd's Go client does not resume a watch.
     @Override
     public void close() {
-        servers.forEach(Server::shutdownNow);
+        servers.forEach(Server::shutdown);
         try {
+            try {
+                sockets.closeAll(CLOSE_SECONDS);
+            } finally {
+                servers.forEach(Server::shutdownNow);
+            }
             for (Server server : servers) {
                 server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
             }

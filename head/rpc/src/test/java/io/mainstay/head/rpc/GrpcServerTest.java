@@ -167,6 +167,18 @@ class GrpcServerTest {
         return call;
     }
 
+    @Test
+    void openCallsEndAsUnavailableWhenTheServerStops() {
+        ManagedChannel channel = connect();
+        start(channel, stream, 1).sendMessage(new byte[1]);
+        until(() -> messages.get() == 1);
+
+        server.close();
+
+        until(() -> !ended.isEmpty());
+        assertThat(ended).containsExactly(Status.Code.UNAVAILABLE);
+    }
+
     /// Makes calls, and returns how many reached the handler.
     private int call(ManagedChannel channel, int calls, int bytes) {
         int before = waiting.size();
