@@ -103,6 +103,10 @@ class IncompleteRegistryTest {
             assertServed(node, UNAFFECTED);
             assertSubscribersWait(node, AFFECTED, UNAFFECTED);
             assertThat(staleKeyStatuses(node)).containsExactly(500, 500, 500, 503);
+            String watch = "{\"create_request\":{\"key\":\"YQ==\"}}";
+            assertThat(TestHttp.call("POST", url(node, "etcd") + "/v3/watch", watch).body())
+                    .contains("could not load")
+                    .doesNotContain("created");
         }
 
         Files.write(snapshot, intact);

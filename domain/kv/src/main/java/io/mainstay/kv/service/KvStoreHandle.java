@@ -158,7 +158,7 @@ record KvStoreHandle(KvService service, KvStoreId id) implements KvStore {
 
     @Override
     public Result<KvWatch> watch(KvRange range, long fromRevision, Runnable onReady) {
-        return readLocal().flatMap(_ -> service.watches().open(id, range, fromRevision, onReady));
+        return service.watches().open(id, range, fromRevision, onReady);
     }
 
     @Override

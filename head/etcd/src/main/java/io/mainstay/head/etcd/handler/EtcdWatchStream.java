@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.mainstay.common.Result;
 import io.mainstay.head.etcd.call.EtcdCall;
+import io.mainstay.head.etcd.call.EtcdErrors;
 import io.mainstay.head.etcd.call.EtcdReceiver;
 import io.mainstay.head.etcd.wire.WatchCreateRequest;
 import io.mainstay.head.etcd.wire.WatchRequest;
@@ -73,7 +74,8 @@ final class EtcdWatchStream implements EtcdReceiver {
     }
 
     private void create(WatchCreateRequest request) {
-        long revision = call.store().localView().revision();
+        // Fails the whole stream, because some clients ignore the cancellation of a new watch.
+        long revision = EtcdErrors.valueOf(call.store().readLocal()).revision();
         var response = WatchResponse.newBuilder().setHeader(call.header(revision)).setCreated(true);
         while (request.getWatchId() == 0 && watchers.containsKey(nextId)) {
             nextId++;
