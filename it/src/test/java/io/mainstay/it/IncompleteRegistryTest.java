@@ -229,6 +229,7 @@ class IncompleteRegistryTest {
         }
     }
 
+    @SuppressWarnings("BanJNDI") // The DNS provider deserializes nothing.
     private static Object resolve(TestNode node, String service) throws NamingException {
         InitialDirContext dns =
                 new InitialDirContext(
