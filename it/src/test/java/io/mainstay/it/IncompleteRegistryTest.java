@@ -229,7 +229,7 @@ class IncompleteRegistryTest {
         }
     }
 
-    @SuppressWarnings("BanJNDI") // The DNS provider deserializes nothing.
+    @SuppressWarnings("BanJNDI") // Reads only DNS records, from the test's own node.
     private static Object resolve(TestNode node, String service) throws NamingException {
         InitialDirContext dns =
                 new InitialDirContext(
@@ -237,6 +237,8 @@ class IncompleteRegistryTest {
                                 Map.of(
                                         "java.naming.factory.initial",
                                         "com.sun.jndi.dns.DnsContextFactory",
+                                        "com.sun.jndi.dns.timeout.initial",
+                                        "60000",
                                         "java.naming.provider.url",
                                         "dns://127.0.0.1:" + node.port("dns"))));
         try {
