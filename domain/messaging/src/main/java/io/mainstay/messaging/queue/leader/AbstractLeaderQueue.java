@@ -128,6 +128,9 @@ abstract class AbstractLeaderQueue {
     /// Requeues a message whose transaction failed.
     abstract void onTransactionFailed(long sequence);
 
+    /// Returns a message to its owner, whose transaction is about to take it again.
+    abstract void onTransactionRetried(DeliveryOwner owner, long sequence);
+
     /// Returns the next messages to be delivered, without removing them.
     ///
     /// @param maxBytes an approximate limit on the body bytes

@@ -455,6 +455,18 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     @Override
+    void onTransactionRetried(DeliveryOwner owner, long sequence) {
+        if (isClosed() || !contains(sequence)) {
+            return;
+        }
+        if (owner.outbox.queues.contains(this)) {
+            unacked.add(sequence, owner);
+        } else {
+            onTransactionFailed(sequence);
+        }
+    }
+
+    @Override
     void settle(DeliveryOwner owner, long sequence, Settlement settlement) {
         boolean isUnseen = settlement == Settlement.RELEASE && !unacked.isRedelivered(sequence);
         if (!ownership.trySettle(owner, sequence, settlement == Settlement.ACK)

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Commits the part of a transaction that concerns one raft group (a *step*) when it is too large
@@ -36,6 +37,7 @@ final class MultiEntryCommit {
     private final long transaction;
     private final Iterator<TargetedMessage> messages;
     private final Iterator<QueueCommand> commands;
+    private final Function<ProposalOutcome, CommitResult> results;
     private final Consumer<CommitResult> done;
     private final Runnable onUnknown;
     private final AtomicBoolean completed = new AtomicBoolean();
@@ -64,6 +66,7 @@ final class MultiEntryCommit {
             List<QueueCommand> prefix,
             List<TargetedMessage> messages,
             List<QueueCommand> commands,
+            Function<ProposalOutcome, CommitResult> results,
             Consumer<CommitResult> done,
             Runnable onUnknown) {
         this.dispatcher = dispatcher;
@@ -74,6 +77,7 @@ final class MultiEntryCommit {
         this.transaction = ingress.uploadIds().next();
         this.messages = messages.iterator();
         this.commands = commands.iterator();
+        this.results = results;
         this.done = done;
         this.onUnknown = onUnknown;
     }
@@ -107,7 +111,7 @@ final class MultiEntryCommit {
     private void onPartCompleted(ProposalOutcome outcome) {
         inFlight--;
         if (!(outcome instanceof ProposalOutcome.Applied)) {
-            failure = QueueCommitStep.toResult(outcome);
+            failure = results.apply(outcome);
         }
         proposeNext();
     }
@@ -226,6 +230,6 @@ final class MultiEntryCommit {
     }
 
     private CommitResult toResult(ProposalOutcome outcome) {
-        return failure == null ? QueueCommitStep.toResult(outcome) : failure;
+        return failure == null ? results.apply(outcome) : failure;
     }
 }

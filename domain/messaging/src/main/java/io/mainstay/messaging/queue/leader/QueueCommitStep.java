@@ -48,6 +48,9 @@ final class QueueCommitStep {
     private final Consumer<CommitResult> done;
     private final List<AckedMessage> acked = new ArrayList<>();
 
+    /// The owner of each message in `acked`.
+    private final List<DeliveryOwner> owners = new ArrayList<>();
+
     /// The part of `acked` that has no dead letter to wait for.
     private final List<AckedMessage> removed = new ArrayList<>();
 
@@ -104,6 +107,7 @@ final class QueueCommitStep {
                 }
             } else if (take(queue, item)) {
                 acked.add(new AckedMessage(queue, item.sequence()));
+                owners.add(ownerOf(item));
                 boolean isJms = item.settlement() == Settlement.REJECT_JMS;
                 if (isJms
                         || (item.isReject()
@@ -166,6 +170,7 @@ final class QueueCommitStep {
                             prefix,
                             messages,
                             commands,
+                            this::toResult,
                             this::onCommitted,
                             () -> done.accept(CommitResult.NOT_LEADER))
                     .start();
@@ -252,7 +257,7 @@ final class QueueCommitStep {
         return bytes;
     }
 
-    static CommitResult toResult(ProposalOutcome outcome) {
+    private CommitResult toResult(ProposalOutcome outcome) {
         return switch (outcome) {
             case ProposalOutcome.Applied(long _, List<Object> replies) ->
                     replies.contains(PublishReply.MISSING)
@@ -263,18 +268,34 @@ final class QueueCommitStep {
                                             ? CommitResult.REJECTED
                                             : CommitResult.DONE;
             case ProposalOutcome.Rejected(ProposalOutcome.Reason reason, String _) ->
-                    reason == ProposalOutcome.Reason.DISK_FULL
-                            ? CommitResult.FAILED
-                            : CommitResult.NOT_LEADER;
+                    isFinal(reason) ? CommitResult.FAILED : CommitResult.NOT_LEADER;
             case ProposalOutcome.Unknown _ -> CommitResult.NOT_LEADER;
             case ProposalOutcome.Accepted _ -> CommitResult.FAILED;
         };
     }
 
+    /// A retry opens a new session. On the same leader, only a resumable one keeps its deliveries.
+    private boolean isFinal(ProposalOutcome.Reason reason) {
+        return reason == ProposalOutcome.Reason.DISK_FULL
+                || (reason == ProposalOutcome.Reason.OVERLOADED
+                        && !getOwner.outbox.exactSettlements);
+    }
+
+    private boolean isRetried(CommitResult result) {
+        return numbered != null
+                && (result == CommitResult.NOT_LEADER || result == CommitResult.UNKNOWN_SENDER);
+    }
+
     /// Apply thread only.
     private void onCommitted(CommitResult result) {
         dispatcher.publisherReservations().onCompleted(this, role);
-        if (role != null && !role.isDecider()) {
+        if (isRetried(result) && !CommitRole.keepsDeliveries(role)) {
+            for (int i = 0; i < acked.size(); i++) {
+                AckedMessage item = acked.get(i);
+                item.queue().onTransactionRetried(owners.get(i), item.sequence());
+                dispatcher.markDirty(item.queue());
+            }
+        } else if (role != null && !role.isDecider()) {
             dispatcher.preparedAcks().lock(role.id(), acked);
         } else if (result != CommitResult.DONE && result != CommitResult.REJECTED) {
             for (AckedMessage item : acked) {

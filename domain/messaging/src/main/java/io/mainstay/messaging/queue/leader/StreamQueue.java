@@ -342,6 +342,9 @@ class StreamQueue extends AbstractLeaderQueue {
     @Override
     void onTransactionFailed(long sequence) {}
 
+    @Override
+    void onTransactionRetried(DeliveryOwner owner, long sequence) {}
+
     /// Returns the oldest messages.
     @Override
     List<QueuePeek.PeekedEntry> peek(int max, long maxBytes) {

@@ -54,6 +54,13 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     int lastProposalLevel;
 
+    /// Receives the completion of each proposal.
+    Consumer<Consumer<ProposalOutcome>> completer =
+            completion ->
+                    completion.accept(
+                            new ProposalOutcome.Rejected(
+                                    ProposalOutcome.Reason.UNAVAILABLE, "out of service"));
+
     /// The callbacks of pending deletions. Running one completes its deletion.
     final List<Runnable> pendingDeletions = new ArrayList<>();
 
@@ -123,10 +130,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     public void propose(Proposal proposal) {
         proposalSizes.add(proposal.count());
         lastProposalLevel = proposal.level();
-        proposal.completion()
-                .onComplete(
-                        new ProposalOutcome.Rejected(
-                                ProposalOutcome.Reason.UNAVAILABLE, "out of service"));
+        completer.accept(proposal.completion()::onComplete);
     }
 
     @Override
