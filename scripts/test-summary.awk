@@ -1,4 +1,4 @@
-# Summarizes Surefire's XML reports: the ten slowest classes, and the skipped tests by reason.
+# Summarizes Surefire's XML reports: the ten slowest classes, the skipped tests by reason, and the failures.
 # With -v lint=FILE it adds the checks that scripts/lint reported as skipped in that file.
 
 function attribute(name) {
@@ -35,6 +35,16 @@ function on_skipped(reason) {
     if (attribute("tests") == "0") on_skipped("the whole class; see the assumptions of its @BeforeAll")
 }
 
+/^ *<testcase / { test = attribute("name") }
+
+/^ *<(failure|error)[ >]/ && ++failed_tests[suite] <= 3 {
+    message = attribute("message")
+    gsub(/&#1[03];|&#9;/, " ", message)
+    gsub(/&apos;/, "'", message)
+    gsub(/&quot;/, "\"", message)
+    details[suite] = details[suite] "\n    " test ": " attribute("type") ": " substr(message, 1, 400)
+}
+
 /^ *<skipped/ {
     reason = attribute("message")
     if (reason == "" && sub(/^.*<!\[CDATA\[/, "")) reason = $0
@@ -58,5 +68,5 @@ END {
     if (long_only > 0) print "\n" long_only " more tests run only with --long."
 
     if (failures > 0) print "\nFailed test classes:"
-    for (i = 1; i <= failures; i++) print "  " failed[i]
+    for (i = 1; i <= failures; i++) print "  " failed[i] details[failed[i]]
 }
