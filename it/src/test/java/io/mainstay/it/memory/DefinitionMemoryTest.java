@@ -105,7 +105,7 @@ class DefinitionMemoryTest {
             assertEstimated(
                     node,
                     "queues",
-                    COUNT,
+                    3 * COUNT,
                     i -> channel.queueDeclare("q" + i, true, false, false, null));
             assertEstimated(
                     node,

@@ -12,7 +12,7 @@ import java.util.Map;
 /// Estimates the heap of queues, exchanges, bindings, policies and permissions on a node that leads the queues.
 public final class TopologySizes {
     /// Includes the queue's state machine, dispatcher and stats, but no message or consumer.
-    private static final int QUEUE_BYTES = 3_400;
+    private static final int QUEUE_BYTES = 4_100;
 
     private static final int EXCHANGE_BYTES = 300;
     private static final int BINDING_BYTES = 750;
