@@ -96,7 +96,7 @@ public final class MemoryMonitor {
                         });
         checks.addNodeCheck(
                 "state-near-limit",
-                "The memory for stored state is nearly full, and writes that grow these stores are rejected next",
+                "The memory for stored state is full or nearly full. At the limit, writes that grow these stores are rejected",
                 "Delete data ('mainstay status --all' lists the size of each store), or give every node a larger heap.",
                 this::storesNearLimit);
         checks.addNodeCheck(
