@@ -34,7 +34,11 @@ public enum MessagingError implements NumberedEnum, Result.Reason {
 
     /// Narrows the reason of a rejection. Every other reason is one of the raft group.
     public static MessagingError of(Result.Reason reason) {
-        return reason instanceof MessagingError error ? error : UNAVAILABLE;
+        return switch (reason) {
+            case MessagingError error -> error;
+            case TopologyLimitError _ -> PRECONDITION_FAILED;
+            default -> UNAVAILABLE;
+        };
     }
 
     @Override

@@ -41,6 +41,9 @@ public record QueueView(
     /// The queue argument with the id of an MQTT session or shared subscription.
     public static final String MQTT_OWNER = "x-mqtt-owner";
 
+    /// Begins the name of the queue that serves a node's at-most-once topic subscribers.
+    public static final String FANOUT_PREFIX = "amq.gen-fanout-";
+
     public QueueView withGroup(int other) {
         return new QueueView(
                 id,

@@ -2,6 +2,7 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.common.Result;
 import io.mainstay.messaging.api.MessagingError;
+import io.mainstay.messaging.api.TopologyLimitError;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 
 import org.slf4j.Logger;
@@ -33,6 +34,9 @@ public class ClientException extends Exception {
     }
 
     public static ClientException of(Result.Reason reason, String message) {
+        if (reason instanceof TopologyLimitError) {
+            return new ClientException(Kind.LIMIT_REACHED, message);
+        }
         return new ClientException(
                 switch (MessagingError.of(reason)) {
                     case NOT_FOUND -> Kind.NOT_FOUND;

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.fanout;
 
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueView;
 
 import java.time.Duration;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class TopicFanout {
                             messaging,
                             thread,
                             vhost,
-                            "amq.gen-fanout-" + Long.toHexString(nextId++));
+                            QueueView.FANOUT_PREFIX + Long.toHexString(nextId++));
             queues.put(vhost, queue);
             queue.open();
         }

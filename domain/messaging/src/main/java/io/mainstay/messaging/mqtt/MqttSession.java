@@ -54,7 +54,11 @@ public final class MqttSession {
             boolean noLocal,
             boolean retainAsPublished,
             RetainHandling retainHandling,
-            int identifier) {}
+            int identifier) {
+        public boolean hasValidFilter() {
+            return MqttTopics.isValidFilter(filter);
+        }
+    }
 
     /// When a subscription receives the retained messages.
     public enum RetainHandling {

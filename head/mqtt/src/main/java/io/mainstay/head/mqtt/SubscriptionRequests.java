@@ -4,7 +4,6 @@ import static io.mainstay.head.mqtt.MqttProtocolException.require;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.mqtt.MqttSession;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -46,7 +45,10 @@ record SubscriptionRequests(
                                         .thenApply(_ -> each.qos())
                                         .exceptionally(
                                                 failure ->
-                                                        codeOf(ClientException.of(failure), errors))
+                                                        codeOf(
+                                                                each,
+                                                                ClientException.of(failure),
+                                                                errors))
                                         .thenAccept(codes::add)),
                 _ -> {
                     writer.sendSubAck(
@@ -79,7 +81,10 @@ record SubscriptionRequests(
                 identifier);
     }
 
-    private int codeOf(ClientException error, List<ClientException> errors) {
+    private int codeOf(
+            MqttSession.Subscription requested,
+            ClientException error,
+            List<ClientException> errors) {
         if (!MqttPacketWriter.isRefusal(error)) {
             throw new CompletionException(error);
         }
@@ -88,9 +93,7 @@ record SubscriptionRequests(
             connection.traffic().onError();
         }
         ReasonCode code =
-                error.kind() == ClientErrors.Kind.INVALID
-                        ? ReasonCode.INVALID_FILTER
-                        : ReasonCode.of(error);
+                requested.hasValidFilter() ? ReasonCode.of(error) : ReasonCode.INVALID_FILTER;
         return Byte.toUnsignedInt((connection.isVersion5() ? code : ReasonCode.UNSPECIFIED).value);
     }
 

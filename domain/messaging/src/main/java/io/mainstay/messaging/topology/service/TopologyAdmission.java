@@ -2,13 +2,14 @@ package io.mainstay.messaging.topology.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.messaging.api.MessagingError;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
+import io.mainstay.messaging.api.TopologyLimitError;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
@@ -20,12 +21,15 @@ import java.util.function.Supplier;
 /// Reserves memory for a new queue, exchange, binding, policy or permission until its declaration has an outcome. Thread-safe.
 record TopologyAdmission(StoreMemory memory) {
 
+    private static final int HEADROOM_DIVISOR = 32;
+
     CompletableFuture<Result<TopologyUpdate>> admit(
             TopologyChange change,
             TopologyView view,
             Supplier<CompletableFuture<Result<TopologyUpdate>>> propose) {
         long growth = growthOf(change);
-        String excess = memory.reserve(growth);
+        long headroom = mayUseHeadroom(change) ? 0 : memory.limitBytes() / HEADROOM_DIVISOR;
+        String excess = memory.reserve(growth, headroom);
         if (excess == null) {
             return propose.get().whenComplete((_, _) -> memory.release(growth));
         }
@@ -33,8 +37,18 @@ record TopologyAdmission(StoreMemory memory) {
                 ? propose.get()
                 : CompletableFuture.completedFuture(
                         new Result.Rejected<>(
-                                MessagingError.PRECONDITION_FAILED,
-                                "declaration rejected: " + excess));
+                                TopologyLimitError.STORE_FULL, "declaration rejected: " + excess));
+    }
+
+    /// After a leak of queues, the operator needs a policy to expire them, and subscribers that
+    /// reconnect need their node's fan-out queue.
+    private static boolean mayUseHeadroom(TopologyChange change) {
+        return switch (change) {
+            case PutPolicy _ -> true;
+            case DeclareQueue queue -> queue.name().startsWith(QueueView.FANOUT_PREFIX);
+            case Bind bind -> bind.destination().startsWith(QueueView.FANOUT_PREFIX);
+            default -> false;
+        };
     }
 
     private static long growthOf(TopologyChange change) {
