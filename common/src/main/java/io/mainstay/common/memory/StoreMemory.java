@@ -123,6 +123,11 @@ public final class StoreMemory {
         return Math.min(maxBytes(), shareBytes());
     }
 
+    /// Returns the size that every store is guaranteed.
+    public long minimumBytes() {
+        return tree.minimumBytes();
+    }
+
     /// Whether the store was at its limit in the last [MemoryTree#maintain]. Cheap enough for every message.
     public boolean wasFull() {
         return wasFull;
@@ -155,11 +160,6 @@ public final class StoreMemory {
     /// @param growthBytes not negative; 0 always succeeds
     /// @return null on success, or else the message of [#describeExcess]
     public @Nullable String reserve(long growthBytes) {
-        return reserve(growthBytes, 0);
-    }
-
-    /// Like [#reserve(long)], but leaves `headroomBytes` of the limit for more important writes.
-    public @Nullable String reserve(long growthBytes, long headroomBytes) {
         if (growthBytes == 0) {
             return null;
         }
@@ -167,9 +167,8 @@ public final class StoreMemory {
         while (true) {
             long reserved = reservedBytes.get();
             long bytes = usedBytes() + reserved + growthBytes;
-            long limitBytes = limitBytes() - headroomBytes;
-            if (bytes > limitBytes) {
-                return describeExcess(bytes, limitBytes);
+            if (bytes > limitBytes()) {
+                return describeExcess(bytes);
             }
             if (reservedBytes.compareAndSet(reserved, reserved + growthBytes)) {
                 return null;
@@ -191,15 +190,11 @@ public final class StoreMemory {
 
     /// Explains why the store cannot grow to this size. The text has no final period.
     public String describeExcess(long bytes) {
-        return describeExcess(bytes, limitBytes());
-    }
-
-    private String describeExcess(long bytes, long limitBytes) {
         String limit =
                 isLimitShared()
                         ? "their share of memory.state-bytes"
                         : kind.setting().isEmpty() ? "their share of the heap" : kind.setting();
         return "%s would take %,d bytes, above %s (%,d): delete data, or give every node a larger heap"
-                .formatted(kind.contents(), bytes, limit, limitBytes);
+                .formatted(kind.contents(), bytes, limit, limitBytes());
     }
 }

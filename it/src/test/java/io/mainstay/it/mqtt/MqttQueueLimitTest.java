@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import redis.clients.jedis.Jedis;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +81,10 @@ class MqttQueueLimitTest {
                     .rootCause()
                     .hasMessageContaining("memory.state-bytes");
         }
+        // Another store grows, which lowers the limit below the size of the queues.
+        try (var redis = new Jedis(node.address(), node.port("redis"))) {
+            assertThat(redis.set("large", "x".repeat(70_000))).isEqualTo("OK");
+        }
     }
 
     @Test
@@ -123,7 +129,7 @@ class MqttQueueLimitTest {
     }
 
     @Test
-    void qos0SubscriptionsAreLimitedToo() throws Exception {
+    void qos0SubscriptionsAreLimitedAndLeaveRoomForPolicies() throws Exception {
         leakQueues();
         try (var device = client()) {
             device.connect("", true);
@@ -131,8 +137,17 @@ class MqttQueueLimitTest {
             while (granted < 1_000 && device.subscribe("t" + granted, 0).equals("SUBACK 00")) {
                 granted++;
             }
-            assertThat(granted).isBetween(10, 100);
+            assertThat(granted).isBetween(5, 20);
             assertThat(device.subscribe("one/more", 0)).isEqualTo("SUBACK 97");
+            put(
+                    "/api/policies/%2F/ttl",
+                    "{\"pattern\":\"^leaked\",\"definition\":{\"message-ttl\":1}}");
+
+            device.unsubscribe("t0");
+            Conditions.await(
+                    "room for a binding",
+                    Duration.ofMinutes(1),
+                    () -> device.subscribe("u0", 0).equals("SUBACK 00"));
         }
     }
 

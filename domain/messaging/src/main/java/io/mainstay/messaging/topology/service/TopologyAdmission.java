@@ -15,23 +15,46 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.state.TopologySizes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Reserves memory for a new queue, exchange, binding, policy or permission until its declaration has an outcome. Thread-safe.
-record TopologyAdmission(StoreMemory memory) {
+///
+/// After a leak of queues, the operator needs a policy to expire them, and subscribers that
+/// reconnect need their node's fan-out queue. So policies and fan-out are each guaranteed the
+/// minimum size of a store, even if the store is full.
+final class TopologyAdmission {
 
-    private static final int HEADROOM_DIVISOR = 32;
+    private record Guarantee(LongSupplier usedBytes, AtomicLong reservedBytes) {}
+
+    private final StoreMemory memory;
+    private final Guarantee policies;
+    private final Guarantee fanout;
+
+    TopologyAdmission(StoreMemory memory, LongSupplier policyBytes, LongSupplier fanoutBytes) {
+        this.memory = memory;
+        this.policies = new Guarantee(policyBytes, new AtomicLong());
+        this.fanout = new Guarantee(fanoutBytes, new AtomicLong());
+    }
 
     CompletableFuture<Result<TopologyUpdate>> admit(
             TopologyChange change,
             TopologyView view,
             Supplier<CompletableFuture<Result<TopologyUpdate>>> propose) {
         long growth = growthOf(change);
-        long headroom = mayUseHeadroom(change) ? 0 : memory.limitBytes() / HEADROOM_DIVISOR;
-        String excess = memory.reserve(growth, headroom);
+        String excess = memory.reserve(growth);
         if (excess == null) {
             return propose.get().whenComplete((_, _) -> memory.release(growth));
+        }
+        if (guaranteeOf(change) instanceof Guarantee(LongSupplier used, AtomicLong reserved)) {
+            if (reserved.addAndGet(growth) + used.getAsLong() <= memory.minimumBytes()) {
+                return propose.get().whenComplete((_, _) -> reserved.addAndGet(-growth));
+            }
+            reserved.addAndGet(-growth);
         }
         return exists(change, view)
                 ? propose.get()
@@ -40,14 +63,12 @@ record TopologyAdmission(StoreMemory memory) {
                                 TopologyLimitError.STORE_FULL, "declaration rejected: " + excess));
     }
 
-    /// After a leak of queues, the operator needs a policy to expire them, and subscribers that
-    /// reconnect need their node's fan-out queue.
-    private static boolean mayUseHeadroom(TopologyChange change) {
+    private @Nullable Guarantee guaranteeOf(TopologyChange change) {
         return switch (change) {
-            case PutPolicy _ -> true;
-            case DeclareQueue queue -> queue.name().startsWith(QueueView.FANOUT_PREFIX);
-            case Bind bind -> bind.destination().startsWith(QueueView.FANOUT_PREFIX);
-            default -> false;
+            case PutPolicy _ -> policies;
+            case DeclareQueue queue when queue.name().startsWith(QueueView.FANOUT_PREFIX) -> fanout;
+            case Bind bind when bind.destination().startsWith(QueueView.FANOUT_PREFIX) -> fanout;
+            default -> null;
         };
     }
 

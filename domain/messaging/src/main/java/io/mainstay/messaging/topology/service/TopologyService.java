@@ -4,6 +4,7 @@ import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -86,8 +87,13 @@ public final class TopologyService implements Topology {
         this.node = node;
         this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
-        this.admission = new TopologyAdmission(meta.memory().store(StoreKind.QUEUES));
-        machine.chargeTo(admission.memory());
+        StoreMemory memory = meta.memory().store(StoreKind.QUEUES);
+        this.admission =
+                new TopologyAdmission(
+                        memory,
+                        () -> machine.heapUsage().policyBytes(),
+                        () -> machine.heapUsage().fanoutBytes());
+        machine.chargeTo(memory);
     }
 
     /// Allows single-replica queues to be placed on other nodes from now on.

@@ -59,7 +59,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// The state machine in `meta` that stores virtual hosts, exchanges, queues, bindings, permissions
@@ -83,8 +82,8 @@ public final class TopologyMachine
     private PersistentMap<String, ImmutableVhostView> vhostViews = PersistentMap.empty();
     private VhostPermissionTable permissionView = VhostPermissionTable.NONE;
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
-    private final Map<String, Long> heapBytesByVhost = new ConcurrentHashMap<>();
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final Map<String, TopologyHeapUsage> heapByVhost = new ConcurrentHashMap<>();
+    private volatile TopologyHeapUsage heapUsage = TopologyHeapUsage.NONE;
     private final NamespaceBytes permissionBytes = new NamespaceBytes();
     private boolean changed;
     private volatile TopologyView view;
@@ -153,14 +152,20 @@ public final class TopologyMachine
         return view;
     }
 
+    /// Callable on any thread.
+    public TopologyHeapUsage heapUsage() {
+        return heapUsage;
+    }
+
     /// Charges the definitions to this store.
     public void chargeTo(StoreMemory memory) {
-        memory.measureWith(heapBytes::get);
+        memory.measureWith(() -> heapUsage().totalBytes());
         memory.measureNamespacesWith(
                 sink ->
-                        heapBytesByVhost.forEach(
-                                (vhost, bytes) ->
-                                        sink.accept(NamespaceName.ofVhost(vhost), bytes)));
+                        heapByVhost.forEach(
+                                (vhost, usage) ->
+                                        sink.accept(
+                                                NamespaceName.ofVhost(vhost), usage.totalBytes())));
         memory.alsoMeasure(List.of(permissionBytes), bytes -> bytes);
     }
 
@@ -270,12 +275,11 @@ public final class TopologyMachine
     private TopologyView newView() {
         for (String name : state.changedVhosts) {
             VhostState vhost = state.vhosts.get(name);
-            Long before =
-                    vhost == null
-                            ? heapBytesByVhost.remove(name)
-                            : heapBytesByVhost.put(name, vhost.heapBytes());
-            heapBytes.addAndGet(
-                    (vhost == null ? 0 : vhost.heapBytes()) - (before == null ? 0 : before));
+            TopologyHeapUsage after = vhost == null ? TopologyHeapUsage.NONE : vhost.heapUsage();
+            TopologyHeapUsage before =
+                    vhost == null ? heapByVhost.remove(name) : heapByVhost.put(name, after);
+            TopologyHeapUsage sum = heapUsage;
+            heapUsage = sum.replace(before == null ? TopologyHeapUsage.NONE : before, after);
             vhostViews =
                     vhost == null ? vhostViews.without(name) : vhostViews.with(name, vhost.view());
         }

@@ -41,6 +41,7 @@ final class VhostState {
     private PersistentMap<BindingDestination, PersistentMap<BindingView, Long>> incoming =
             PersistentMap.empty();
     private long heapBytes;
+    private long fanoutBytes;
     private int bindingCount;
     private long lastBindingNumber;
 
@@ -88,8 +89,17 @@ final class VhostState {
     }
 
     /// Estimates the heap of the queues, exchanges and bindings.
-    long heapBytes() {
-        return heapBytes + policies.heapBytes();
+    TopologyHeapUsage heapUsage() {
+        return new TopologyHeapUsage(
+                heapBytes + policies.heapBytes(), policies.heapBytes(), fanoutBytes);
+    }
+
+    /// Counts the growth of a queue, or of the bindings to a destination.
+    private void charge(String destination, long bytes) {
+        heapBytes += bytes;
+        if (destination.startsWith(QueueView.FANOUT_PREFIX)) {
+            fanoutBytes += bytes;
+        }
     }
 
     private static long sizeOf(@Nullable QueueView queue) {
@@ -150,7 +160,7 @@ final class VhostState {
 
     QueueView add(QueueView queue) {
         QueueView effective = policies.applyTo(queue);
-        heapBytes += sizeOf(effective) - sizeOf(queue(queue.name()));
+        charge(queue.name(), sizeOf(effective) - sizeOf(queue(queue.name())));
         queues = queues.with(queue.name(), effective);
         index.put(effective);
         return effective;
@@ -170,7 +180,7 @@ final class VhostState {
         BindingDestination destination = destination(binding);
         incoming = incoming.with(destination, bindingsTo(destination).with(binding, number));
         bindingCount++;
-        heapBytes += sizeOf(binding);
+        charge(binding.destination(), sizeOf(binding));
     }
 
     void remove(BindingView binding) {
@@ -184,7 +194,7 @@ final class VhostState {
         bindingsTo(new BindingDestination(queue.name(), false))
                 .keys()
                 .forEach(binding -> detach(binding, unused));
-        heapBytes -= sizeOf(queue(queue.name()));
+        charge(queue.name(), -sizeOf(queue(queue.name())));
         queues = queues.without(queue.name());
         index.remove(queue);
         removeUnusedExchanges(unused);
@@ -229,7 +239,7 @@ final class VhostState {
                         ? incoming.without(destination)
                         : incoming.with(destination, remaining);
         bindingCount--;
-        heapBytes -= sizeOf(binding);
+        charge(binding.destination(), -sizeOf(binding));
         if (updated.view().autoDelete() && updated.bindings().isEmpty()) {
             unused.add(binding.source());
         }
@@ -253,7 +263,7 @@ final class VhostState {
     }
 
     void replace(QueueView before, QueueView after) {
-        heapBytes += sizeOf(after) - sizeOf(queue(after.name()));
+        charge(after.name(), sizeOf(after) - sizeOf(queue(after.name())));
         queues = queues.with(after.name(), after);
         index.put(after);
         for (BindingView binding : bindingsTo(new BindingDestination(after.name(), false)).keys()) {
