@@ -121,8 +121,8 @@ public final class CoordinationBench implements Callable<Integer> {
         for (ServerProcess server : servers) {
             RawZooKeeperClient.awaitSession(server.port());
             // Warm up the JIT, so that compiled code is compared.
-            new ZnodeLoad("create", 4, 32, 2 * seconds).run(server.port());
-            new ZnodeLoad("get", 4, 32, seconds).run(server.port());
+            new ZnodeLoad("create", 4, 32, 2 * seconds).warmUp(server.port());
+            new ZnodeLoad("get", 4, 32, seconds).warmUp(server.port());
         }
         List<String> operations = OPERATIONS.stream().filter(only::contains).toList();
         if (!operations.isEmpty() && bare) {
@@ -178,7 +178,8 @@ public final class CoordinationBench implements Callable<Integer> {
                 for (int window : windows) {
                     for (ServerProcess server : servers) {
                         // Warm up the JIT again, because each case has its own code paths.
-                        new ZnodeLoad(operation, count, window, warmUp, bytes).run(server.port());
+                        new ZnodeLoad(operation, count, window, warmUp, bytes)
+                                .warmUp(server.port());
                     }
                     for (int round = 0; round < rounds; round++) {
                         for (ServerProcess server : servers) {
@@ -218,6 +219,7 @@ public final class CoordinationBench implements Callable<Integer> {
         double before = server.cpuSeconds();
         ZnodeLoad.Result result = load.run(server.port());
         double cpuMicrosPerRequest = (server.cpuSeconds() - before) * 1e6 / result.requests();
+        result.cleanUp(server.port());
         medians.add(
                 "%s, %d x %d".formatted(load.operation(), load.clients(), load.window()),
                 server.name(),

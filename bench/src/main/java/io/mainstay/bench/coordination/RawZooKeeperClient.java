@@ -20,6 +20,7 @@ final class RawZooKeeperClient implements AutoCloseable {
     static final int CREATE = 1;
     static final int SET = 5;
 
+    private static final int DELETE = 2;
     private static final int GET = 4;
     private static final int READ_BYTES = 64 << 10;
     private static final int SESSION_MS = 30_000;
@@ -100,6 +101,11 @@ final class RawZooKeeperClient implements AutoCloseable {
         beginRequest(SET, path, 2 * Integer.BYTES + data.length);
         requests.writeInt(data.length);
         requests.write(data);
+        requests.writeInt(-1);
+    }
+
+    void delete(String path) throws IOException {
+        beginRequest(DELETE, path, Integer.BYTES);
         requests.writeInt(-1);
     }
 

@@ -3,7 +3,9 @@ package io.mainstay.bench.coordination;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,20 +23,38 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
 
     private static final AtomicLong ROOT_COUNTER = new AtomicLong();
     private static final int MAX_SAMPLES = 4_000_000;
+    private static final int DELETE_WINDOW = 256;
 
     ZnodeLoad(String operation, int clients, int window, int seconds) {
         this(operation, clients, window, seconds, DEFAULT_BYTES);
     }
 
     /// @param micros the latencies of the last requests of each client, sorted
-    record Result(long requests, double seconds, long[] micros) {
+    /// @param created the number of znodes that each client has created, by their parent
+    record Result(long requests, double seconds, long[] micros, Map<String, Long> created) {
+
+        /// Deletes the created znodes, which would fill a server's heap after a few runs.
+        void cleanUp(int port) throws IOException {
+            try (RawZooKeeperClient session = new RawZooKeeperClient(port)) {
+                for (Map.Entry<String, Long> parent : created.entrySet()) {
+                    deleteChildren(session, parent.getKey(), parent.getValue());
+                }
+            }
+        }
 
         long percentile(double fraction) {
             return micros.length == 0 ? 0 : micros[(int) (fraction * (micros.length - 1))];
         }
     }
 
-    private record ClientResult(long requests, long[] micros) {}
+    private record ClientResult(String path, long requests, long[] micros) {}
+
+    /// Runs the load a second at a time, so that its znodes do not accumulate.
+    void warmUp(int port) throws Exception {
+        for (int i = 0; i < seconds; i++) {
+            new ZnodeLoad(operation, clients, window, 1, bytes).run(port).cleanUp(port);
+        }
+    }
 
     Result run(int port) throws Exception {
         String root = "/bench" + ROOT_COUNTER.incrementAndGet();
@@ -51,15 +71,19 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
         long startNanos = System.nanoTime();
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
             List<long[]> times = new ArrayList<>();
+            Map<String, Long> created = new HashMap<>();
             long requests = 0;
             for (Future<ClientResult> future : threads.invokeAll(tasks)) {
                 ClientResult client = future.get();
                 times.add(client.micros());
                 requests += client.requests();
+                if (operation.equals("create")) {
+                    created.put(client.path(), client.requests());
+                }
             }
             double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
             long[] micros = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();
-            return new Result(requests, elapsedSeconds, micros);
+            return new Result(requests, elapsedSeconds, micros, created);
         }
     }
 
@@ -83,7 +107,22 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
                 }
             }
         }
-        return new ClientResult(count, Arrays.copyOf(micros, Math.min(count, micros.length)));
+        return new ClientResult(
+                clientPath, count, Arrays.copyOf(micros, Math.min(count, micros.length)));
+    }
+
+    private static void deleteChildren(RawZooKeeperClient session, String parent, long count)
+            throws IOException {
+        for (long first = 0; first < count; first += DELETE_WINDOW) {
+            long end = Math.min(count, first + DELETE_WINDOW);
+            for (long i = first; i < end; i++) {
+                session.delete(parent + "/" + i);
+            }
+            session.flush();
+            for (long i = first; i < end; i++) {
+                session.readResponse();
+            }
+        }
     }
 
     private void addRequest(RawZooKeeperClient session, String clientPath, byte[] data, int number)
