@@ -42,18 +42,23 @@ class MqttQueueLimitTest {
         return new RawMqttClient(node.port("mqtt"), 5);
     }
 
+    private TestHttp.Response tryPut(String path, String json) throws Exception {
+        return TestHttp.call(
+                "PUT",
+                "http://127.0.0.1:" + node.managementPort() + path,
+                json,
+                "application/json",
+                "Authorization",
+                "Basic " + Base64.getEncoder().encodeToString("guest:guest".getBytes(UTF_8)));
+    }
+
     private void put(String path, String json) throws Exception {
-        TestHttp.Response response =
-                TestHttp.call(
-                        "PUT",
-                        "http://127.0.0.1:" + node.managementPort() + path,
-                        json,
-                        "application/json",
-                        "Authorization",
-                        "Basic "
-                                + Base64.getEncoder()
-                                        .encodeToString("guest:guest".getBytes(UTF_8)));
+        TestHttp.Response response = tryPut(path, json);
         assertThat(response.status()).as(response.body()).isIn(201, 204);
+    }
+
+    private static String policy(String pattern) {
+        return "{\"pattern\":\"%s\",\"definition\":{\"max-length\":1}}".formatted(pattern);
     }
 
     private void leakQueues() throws Exception {
@@ -149,6 +154,24 @@ class MqttQueueLimitTest {
                     Duration.ofMinutes(1),
                     () -> device.subscribe("u0", 0).equals("SUBACK 00"));
         }
+    }
+
+    @Test
+    void replacedPolicyCannotGrowBeyondTheGuarantee() throws Exception {
+        leakQueues();
+        put("/api/policies/%2F/p", policy("aa"));
+
+        TestHttp.Response larger = tryPut("/api/policies/%2F/p", policy("a".repeat(1_024)));
+        assertThat(larger.status()).isEqualTo(400);
+        assertThat(larger.body()).contains("policies would exceed their guaranteed");
+
+        int added = 0;
+        while (added < 100 && tryPut("/api/policies/%2F/p" + added, policy("b")).status() == 201) {
+            added++;
+        }
+        assertThat(added).isBetween(5, 30);
+        put("/api/policies/%2F/p", policy("aa"));
+        put("/api/policies/%2F/p", policy("a"));
     }
 
     @Test

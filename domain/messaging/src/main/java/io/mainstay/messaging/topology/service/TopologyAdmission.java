@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 /// minimum size of a store, even if the store is full.
 final class TopologyAdmission {
 
-    private record Guarantee(LongSupplier usedBytes, AtomicLong reservedBytes) {}
+    private record Guarantee(String contents, LongSupplier usedBytes, AtomicLong reservedBytes) {}
 
     private final StoreMemory memory;
     private final Guarantee policies;
@@ -37,24 +38,28 @@ final class TopologyAdmission {
 
     TopologyAdmission(StoreMemory memory, LongSupplier policyBytes, LongSupplier fanoutBytes) {
         this.memory = memory;
-        this.policies = new Guarantee(policyBytes, new AtomicLong());
-        this.fanout = new Guarantee(fanoutBytes, new AtomicLong());
+        this.policies = new Guarantee("policies", policyBytes, new AtomicLong());
+        this.fanout = new Guarantee("subscriptions without a queue", fanoutBytes, new AtomicLong());
     }
 
     CompletableFuture<Result<TopologyUpdate>> admit(
             TopologyChange change,
             TopologyView view,
             Supplier<CompletableFuture<Result<TopologyUpdate>>> propose) {
-        long growth = growthOf(change);
+        long growth = growthOf(change, view);
         String excess = memory.reserve(growth);
         if (excess == null) {
             return propose.get().whenComplete((_, _) -> memory.release(growth));
         }
-        if (guaranteeOf(change) instanceof Guarantee(LongSupplier used, AtomicLong reserved)) {
+        if (guaranteeOf(change)
+                instanceof Guarantee(String contents, LongSupplier used, AtomicLong reserved)) {
             if (reserved.addAndGet(growth) + used.getAsLong() <= memory.minimumBytes()) {
                 return propose.get().whenComplete((_, _) -> reserved.addAndGet(-growth));
             }
             reserved.addAndGet(-growth);
+            excess =
+                    "%s would exceed their guaranteed %,d bytes, and %s"
+                            .formatted(contents, memory.minimumBytes(), excess);
         }
         return exists(change, view)
                 ? propose.get()
@@ -72,7 +77,7 @@ final class TopologyAdmission {
         };
     }
 
-    private static long growthOf(TopologyChange change) {
+    private static long growthOf(TopologyChange change, TopologyView view) {
         return switch (change) {
             case DeclareQueue queue -> TopologySizes.ofQueue(queue.name(), queue.arguments());
             case DeclareExchange exchange ->
@@ -80,13 +85,21 @@ final class TopologyAdmission {
             case Bind bind ->
                     TopologySizes.ofBinding(
                             bind.source(), bind.destination(), bind.routingKey(), bind.arguments());
-            case PutPolicy policy ->
-                    TopologySizes.ofPolicy(policy.name(), policy.pattern(), policy.definition());
+            case PutPolicy put -> growthOfPolicy(put, view);
             case PutPermission put ->
                     TopologySizes.ofPermission(
                             put.user(), put.vhost(), put.configure(), put.write(), put.read());
             default -> 0;
         };
+    }
+
+    private static long growthOfPolicy(PutPolicy put, TopologyView view) {
+        long bytes = TopologySizes.ofPolicy(put.name(), put.pattern(), put.definition());
+        if (view.vhost(put.vhost()) instanceof VhostView vhost
+                && vhost.policy(put.name(), put.operator()) instanceof PolicyView old) {
+            bytes -= TopologySizes.ofPolicy(old.name(), old.pattern(), old.definition());
+        }
+        return Math.max(0, bytes);
     }
 
     /// Clients repeat their declarations at each connect, which must work at the limit too.
@@ -108,9 +121,8 @@ final class TopologyAdmission {
                                                                     .equals(bind.routingKey())
                                                             && each.arguments()
                                                                     .equals(bind.arguments()));
-            case PutPolicy put ->
-                    view.vhost(put.vhost()) instanceof VhostView vhost
-                            && vhost.policy(put.name(), put.operator()) != null;
+            // A repeated policy has no growth, so it needs no exception.
+            case PutPolicy _ -> false;
             case PutPermission put -> view.permission(put.user(), put.vhost()) != null;
             default -> true;
         };
