@@ -4,7 +4,12 @@ import io.mainstay.bench.registry.ProcessUsage;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -66,12 +71,22 @@ final class RestartableBenchNode implements AutoCloseable {
         return ProcessUsage.heapBytesAfterGc(launchConfig.java(), node.process().pid());
     }
 
+    /// Counts a file with several hard links once.
     long diskBytes() throws IOException {
+        Map<Object, Long> sizes = new HashMap<>();
         try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try {
+                    var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                    sizes.put(
+                            Objects.requireNonNullElse(attributes.fileKey(), file),
+                            attributes.size());
+                } catch (NoSuchFileException _) {
+                    // The node has deleted it since the listing.
+                }
+            }
         }
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /// Stops the node and starts it again.
