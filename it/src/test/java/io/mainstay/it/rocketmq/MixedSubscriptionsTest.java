@@ -91,6 +91,122 @@ class MixedSubscriptionsTest {
         return Long.parseLong(member.call(14, queue).getExtFields().get("offset"));
     }
 
+    /// Commits as the Java clients do, and waits until the node has stored the result.
+    private void commitLate(RemotingWireClient member, long offset) throws Exception {
+        var request = member.request(15, queue + "&commitOffset=" + offset, new byte[0]);
+        request.markOnewayRPC();
+        member.write(request);
+        leave(member);
+    }
+
+    private String restart(RemotingWireClient member, String tags) throws Exception {
+        member.withTags(tags).heartbeat("restarted-" + tags, name, name);
+        return pull(member, committed(member));
+    }
+
+    private void resetToStart() throws Exception {
+        outsider.succeed(222, "queueId=0&offset=0&topic=%s&group=%1$s".formatted(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitAfterUnregisteringCountsForTheMembersFilter(boolean isInPull) throws Exception {
+        join("b", "a");
+        commit(canary, 1);
+        assertThat(pull(old, 0)).isEqualTo("b");
+
+        leave(old);
+        if (isInPull) {
+            old.call(11, queue + "&sysFlag=5&queueOffset=4&commitOffset=4");
+        } else {
+            commitLate(old, 4);
+        }
+
+        assertThat(restart(old, "b")).isEmpty();
+        assertThat(pull(canary, committed(canary))).isEqualTo("a");
+    }
+
+    @Test
+    void commitAfterAllHaveUnregisteredSkipsNoMessageOfAnotherFilter() throws Exception {
+        join("b", "a");
+        assertThat(pull(old, 0)).isEqualTo("b");
+
+        leave(canary);
+        leave(old);
+        commitLate(old, 4);
+
+        assertThat(restart(canary, "a")).isEqualTo("aa");
+        assertThat(restart(old, "b")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitAfterUnregisteringDoesNotUndoAReset(boolean isResetFirst) throws Exception {
+        join("b", "a");
+        commit(old, 4);
+        commit(canary, 4);
+
+        if (isResetFirst) {
+            resetToStart();
+            leave(old);
+        } else {
+            leave(old);
+            resetToStart();
+        }
+        commitLate(old, 4);
+
+        assertThat(restart(old, "b")).isEqualTo("b");
+    }
+
+    @Test
+    void explicitCommitAfterUnregisteringReplacesAReset() throws Exception {
+        old.heartbeat("old", name, name);
+        commit(old, 4);
+        resetToStart();
+        leave(old);
+
+        commit(old, 2);
+
+        assertThat(committed(outsider)).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"query", "pull", "commit"})
+    void nextConsumerOnAConnectionDoesNotCommitForTheFormerFilter(String first) throws Exception {
+        join("b", "a");
+        commit(canary, 1);
+        assertThat(pull(old, 0)).isEqualTo("b");
+        leave(old);
+        RemotingWireClient.idOf(outsider.send(name, "TAGS:c", "c"));
+
+        switch (first) {
+            case "query" -> committed(old);
+            case "pull" -> pull(old, 0);
+            default -> {}
+        }
+        commitLate(old, first.equals("commit") ? 5 : 4);
+
+        assertThat(restart(old, "b")).isEqualTo("b");
+    }
+
+    @Test
+    void formerMembersCountTowardsTheLimitOfTheirConnection() throws Exception {
+        join("b", "a");
+        commit(canary, 1);
+        assertThat(pull(old, 0)).isEqualTo("b");
+        leave(old);
+
+        // Each of these counts about 480 KB of the connection's 4 MiB.
+        old.withTags("t".repeat(30_000));
+        for (int group = 0; group < 9; group++) {
+            assertThat(old.heartbeat("old", name + group, name).getCode()).isZero();
+            old.succeed(35, "clientID=old&consumerGroup=" + name + group);
+        }
+        commitLate(old, 4);
+
+        assertThat(restart(old, "b")).isEqualTo("b");
+    }
+
     @Test
     void resetByTheAdminApiIsRejectedWhileMembersWouldOverwriteIt() throws Exception {
         InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));

@@ -419,9 +419,14 @@ public final class BrokerSession {
         permissions.checkGroup(isQuery ? KafkaAcl.DESCRIBE : KafkaAcl.READ, group);
         GroupKey key = key(group, false);
         GroupMember member = broker.clients().memberOf(key, channel);
+        FormerMembers.Entry former =
+                member == null ? broker.clients().formerMemberOf(key, channel) : null;
         return (isQuery ? CompletableFuture.allOf() : authorize(group))
                 .thenCompose(_ -> broker.clients().view(key))
-                .thenApply(view -> new QueueConsumer(broker, this, key, view, channel, member));
+                .thenApply(
+                        view ->
+                                new QueueConsumer(
+                                        broker, this, key, view, channel, member, former));
     }
 
     /// Notes that a client is about to seek, which its first pull at this node would not show.
@@ -465,7 +470,7 @@ public final class BrokerSession {
     }
 
     public void leave(ClientChannel channel, String group, boolean asProducer) {
-        broker.clients().leave(key(group, asProducer), channel);
+        broker.clients().unregister(key(group, asProducer), channel);
     }
 
     /// Returns the group's consumers at all reachable nodes.

@@ -48,6 +48,7 @@ public final class ClientRegistry {
     // All other fields are guarded by this object.
     private final Map<GroupKey, Group> groups = new HashMap<>();
     private final Map<ClientChannel, Client> clients = new HashMap<>();
+    private final FormerMembers formerMembers;
 
     /// The groups whose members are notified at the next tick; true if the other nodes are too.
     private final Map<GroupKey, Boolean> changed = new HashMap<>();
@@ -84,6 +85,7 @@ public final class ClientRegistry {
         this.memory = memory;
         this.rpc = rpc;
         this.clock = clock;
+        formerMembers = new FormerMembers(memory, clock);
         rpc.serve(ClientRpcs.MEMBERS, (_, key, done) -> done.accept(sightings(key)));
         rpc.serve(
                 ClientRpcs.PULL_OFFSETS,
@@ -118,9 +120,14 @@ public final class ClientRegistry {
             BrokerPermissions permissions,
             GroupMember member) {
         GroupMember.checkClientId(member.clientId());
+        formerMembers.remove(key, channel);
         GroupMember previous = memberOf(key, channel);
         long growth = bytesOf(member) - (previous == null ? 0 : bytesOf(previous));
         Client client = Objects.requireNonNullElseGet(clients.get(channel), Client::new);
+        if (growth > 0
+                && client.bytes + growth + formerMembers.bytesOf(channel) > MAX_CLIENT_BYTES) {
+            formerMembers.removeAll(channel);
+        }
         if (growth <= 0) {
             // The heartbeat of a known member is accepted even above the limit.
             memory.add(growth);
@@ -147,14 +154,33 @@ public final class ClientRegistry {
                 : null;
     }
 
+    synchronized FormerMembers.@Nullable Entry formerMemberOf(GroupKey key, ClientChannel channel) {
+        return formerMembers.find(key, channel);
+    }
+
+    /// Removes a client from a group at its own request. A consumer becomes one of the [FormerMembers].
+    synchronized void unregister(GroupKey key, ClientChannel channel) {
+        if (groups.get(key) instanceof Group group
+                && memberOf(key, channel) instanceof GroupMember member) {
+            Map<Long, QueueProgress> queues = group.progress.getOrDefault(channel, Map.of());
+            GroupView mixed = group.isMixed ? group.lastMixed : recentMixedView(key);
+            leave(key, channel);
+            if (!key.ofProducers()) {
+                long bytes = bytesOf(member) + QueueProgress.BYTES * queues.size();
+                formerMembers.add(key, channel, member, mixed, queues, bytes);
+            }
+        }
+    }
+
     /// Removes a client from all groups.
     public synchronized void leave(ClientChannel channel) {
+        formerMembers.removeAll(channel);
         if (clients.get(channel) instanceof Client client) {
             List.copyOf(client.groups).forEach(key -> leave(key, channel));
         }
     }
 
-    synchronized void leave(GroupKey key, ClientChannel channel) {
+    private void leave(GroupKey key, ClientChannel channel) {
         if (groups.get(key) instanceof Group group
                 && clients.get(channel) instanceof Client client
                 && group.members.remove(channel) instanceof Registration left) {
@@ -210,6 +236,7 @@ public final class ClientRegistry {
     }
 
     synchronized void expireMembers() {
+        formerMembers.expire();
         for (GroupKey key : List.copyOf(groups.keySet())) {
             local(key).stream()
                     .filter(each -> ageMs(each) > MEMBER_TIMEOUT_MS)
@@ -377,6 +404,7 @@ public final class ClientRegistry {
 
     /// Notes a reset for this node's push consumers.
     synchronized void onReset(ClientRpcs.OffsetsReset reset) {
+        formerMembers.onReset(reset);
         for (Registration each : local(reset.group())) {
             if (each.member.kind() == GroupMember.Kind.PUSH) {
                 reset.offsets()

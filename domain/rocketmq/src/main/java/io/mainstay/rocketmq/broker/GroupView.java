@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
@@ -68,6 +70,16 @@ final class GroupView {
                                                 each.getValue()))
                         .sorted(Comparator.comparing(cohort -> textOf(cohort.subscriptions)))
                         .toList();
+    }
+
+    /// Returns this view with a former member, and with those of the view that it has left.
+    GroupView with(String group, GroupMember member, @Nullable GroupView earlier) {
+        Set<GroupMember> all = new LinkedHashSet<>(members);
+        all.add(member);
+        if (earlier != null) {
+            all.addAll(earlier.members);
+        }
+        return new GroupView(group, List.copyOf(all));
     }
 
     private static Map<String, MessageFilter> parse(List<Subscription> subscriptions) {

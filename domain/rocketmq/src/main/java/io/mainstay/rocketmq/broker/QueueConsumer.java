@@ -46,19 +46,48 @@ public final class QueueConsumer {
     /// `null` until the client's first heartbeat on this connection.
     private final @Nullable GroupMember member;
 
+    /// `null` unless the client has just unregistered. `member` is then set only by [#formerMemberAt].
+    private final FormerMembers.@Nullable Entry former;
+
     QueueConsumer(
             Broker broker,
             BrokerSession session,
             GroupKey key,
             GroupView view,
             ClientChannel channel,
-            @Nullable GroupMember member) {
+            @Nullable GroupMember member,
+            FormerMembers.@Nullable Entry former) {
         this.broker = broker;
         this.session = session;
         this.key = key;
         this.view = view;
         this.channel = channel;
         this.member = member;
+        this.former = former;
+    }
+
+    /// Returns the client as it was before it unregistered, if a commit can be one of its last.
+    private @Nullable QueueConsumer formerMemberAt(TopicView topic, int queue, long offset) {
+        if (member != null
+                || former == null
+                || !(formerProgress(topic, queue) instanceof QueueProgress kept
+                        && kept.hasReached(offset))) {
+            return null;
+        }
+        GroupView earlier = view.with(key.name(), former.member(), former.mixed());
+        return new QueueConsumer(broker, session, key, earlier, channel, former.member(), former);
+    }
+
+    private @Nullable QueueProgress formerProgress(TopicView topic, int queue) {
+        MessageReader.checkQueue(topic, queue);
+        return former == null ? null : former.progress().get(topic.partitionId(queue));
+    }
+
+    /// Another consumer on this connection starts in the queue, and may have another filter.
+    private void forgetFormerProgress(TopicView topic, int queue) {
+        if (former != null) {
+            former.progress().remove(topic.partitionId(queue));
+        }
     }
 
     /// Returns the client ids among which this client divides the queues.
@@ -74,6 +103,10 @@ public final class QueueConsumer {
             ReadThrottle throttle,
             Consumer<CompletableFuture<?>> cancellation) {
         checkEnabled();
+        if (formerProgress(request.topic(), request.queue()) instanceof QueueProgress kept
+                && !kept.isNextPull(request.offset())) {
+            forgetFormerProgress(request.topic(), request.queue());
+        }
         QueueProgress progress = progress(request.topic(), request.queue());
         progress.onPull(request.offset(), isPullConsumer());
         if (holdsLock && member != null) {
@@ -117,7 +150,9 @@ public final class QueueConsumer {
 
     private QueueProgress progress(TopicView topic, int queue) {
         MessageReader.checkQueue(topic, queue);
-        return broker.clients().progress(key, channel, topic.partitionId(queue));
+        return member != null && formerProgress(topic, queue) instanceof QueueProgress kept
+                ? kept
+                : broker.clients().progress(key, channel, topic.partitionId(queue));
     }
 
     private boolean isPullConsumer() {
@@ -272,6 +307,7 @@ public final class QueueConsumer {
         int reader = view.readerOf(member, nameOf(topic));
         GroupMember.Subscription own = subscriptionTo(topic).orElse(null);
         QueueProgress progress = progress(topic, queue);
+        forgetFormerProgress(topic, queue);
         return position(topic, queue)
                 .thenComposeAsync(
                         position -> retainPosition(topic, queue, position), broker.scheduler)
@@ -321,6 +357,9 @@ public final class QueueConsumer {
     /// @param isExplicit false if it may be a periodic commit. An explicit one from outside the group is a reset, which moves the position of every filter
     public CompletableFuture<Void> commit(
             TopicView topic, int queue, long offset, boolean isExplicit) {
+        if (!isExplicit && formerMemberAt(topic, queue, offset) instanceof QueueConsumer earlier) {
+            return earlier.commit(topic, queue, offset, false);
+        }
         if (progress(topic, queue).isStale(offset)) {
             return CompletableFuture.allOf();
         }
@@ -347,7 +386,9 @@ public final class QueueConsumer {
 
     /// Commits within a second, without a result.
     public void commitLater(TopicView topic, int queue, long offset) {
-        if (!progress(topic, queue).isStale(offset)
+        if (formerMemberAt(topic, queue, offset) instanceof QueueConsumer earlier) {
+            earlier.commitLater(topic, queue, offset);
+        } else if (!progress(topic, queue).isStale(offset)
                 && commitOf(topic, queue, offset) instanceof Commit commit) {
             broker.offsets.add(key, commit, storedFilter(topic));
         }

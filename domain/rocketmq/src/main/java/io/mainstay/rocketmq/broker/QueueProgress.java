@@ -97,6 +97,15 @@ final class QueueProgress {
         return isRewind;
     }
 
+    /// Whether the member has pulled or committed up to an offset.
+    synchronized boolean hasReached(long offset) {
+        return offset <= Math.max(nextOffset, committed);
+    }
+
+    synchronized boolean isNextPull(long offset) {
+        return offset == nextOffset;
+    }
+
     synchronized void onSeekAnnounced() {
         isSeekAnnounced = true;
     }

@@ -1,0 +1,121 @@
+package io.mainstay.rocketmq.broker;
+
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.platform.Clock;
+import io.mainstay.rocketmq.api.ClientChannel;
+import io.mainstay.rocketmq.api.GroupMember;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/// Remembers the consumers that have just unregistered on a connection that is still open. Not thread-safe.
+///
+/// A 5.x client's request to unregister may overtake its last commits, which must still count for its filter.
+final class FormerMembers {
+    private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /// @param mixed the group before the member left, if its members had recently subscribed differently
+    /// @param progress by partition id, without the queues that another consumer on the connection has taken over. Thread-safe
+    record Entry(
+            GroupMember member,
+            @Nullable GroupView mixed,
+            Map<Long, QueueProgress> progress,
+            long bytes,
+            long leftNanos) {}
+
+    private final MemoryPool memory;
+    private final Clock clock;
+    private final Map<ClientChannel, Map<GroupKey, Entry>> entries = new HashMap<>();
+
+    FormerMembers(MemoryPool memory, Clock clock) {
+        this.memory = memory;
+        this.clock = clock;
+    }
+
+    /// @param bytes the heap of the member and its progress, which is counted even above the limit because the caller has just released it
+    void add(
+            GroupKey key,
+            ClientChannel channel,
+            GroupMember member,
+            @Nullable GroupView mixed,
+            Map<Long, QueueProgress> progress,
+            long bytes) {
+        remove(key, channel);
+        memory.add(bytes);
+        entries.computeIfAbsent(channel, _ -> new HashMap<>())
+                .put(
+                        key,
+                        new Entry(
+                                member,
+                                mixed,
+                                new ConcurrentHashMap<>(progress),
+                                bytes,
+                                clock.nanoTime()));
+    }
+
+    @Nullable Entry find(GroupKey key, ClientChannel channel) {
+        return entries.getOrDefault(channel, Map.of()).get(key) instanceof Entry found
+                        && !isExpired(found)
+                ? found
+                : null;
+    }
+
+    private boolean isExpired(Entry entry) {
+        return clock.nanoTime() - entry.leftNanos > RETENTION_NANOS;
+    }
+
+    long bytesOf(ClientChannel channel) {
+        return entries.getOrDefault(channel, Map.of()).values().stream()
+                .mapToLong(Entry::bytes)
+                .sum();
+    }
+
+    /// Notes a reset, which the last commits must not undo.
+    void onReset(ClientRpcs.OffsetsReset reset) {
+        for (Map<GroupKey, Entry> byGroup : entries.values()) {
+            if (byGroup.get(reset.group()) instanceof Entry entry) {
+                reset.offsets()
+                        .forEach(
+                                (partition, offset) -> {
+                                    if (entry.progress.get(partition)
+                                            instanceof QueueProgress kept) {
+                                        kept.onReset(offset);
+                                    }
+                                });
+            }
+        }
+    }
+
+    void remove(GroupKey key, ClientChannel channel) {
+        if (entries.get(channel) instanceof Map<GroupKey, Entry> byGroup
+                && byGroup.remove(key) instanceof Entry removed) {
+            memory.release(removed.bytes);
+            if (byGroup.isEmpty()) {
+                entries.remove(channel);
+            }
+        }
+    }
+
+    void removeAll(ClientChannel channel) {
+        if (entries.remove(channel) instanceof Map<GroupKey, Entry> byGroup) {
+            byGroup.values().forEach(removed -> memory.release(removed.bytes));
+        }
+    }
+
+    void expire() {
+        for (ClientChannel channel : List.copyOf(entries.keySet())) {
+            Map.copyOf(entries.getOrDefault(channel, Map.of()))
+                    .forEach(
+                            (key, entry) -> {
+                                if (isExpired(entry)) {
+                                    remove(key, channel);
+                                }
+                            });
+        }
+    }
+}
