@@ -158,6 +158,50 @@ class MixedSubscriptionsTest {
         assertThat(restart(old, "b")).isEqualTo("b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateCommitOfTheLastMemberDoesNotUndoAReset(boolean isByAdminApi) throws Exception {
+        old.withTags("b").heartbeat("old", name, name);
+        commit(old, 4);
+        leave(old);
+
+        if (isByAdminApi) {
+            InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
+            assertThat(cli.run("group", "reset", name, name, "--to=earliest").err()).isEmpty();
+        } else {
+            resetToStart();
+        }
+        commitLate(old, 4);
+
+        assertThat(restart(old, "b")).isEqualTo("b");
+    }
+
+    @Test
+    void memberThatUnregistersBeforeItsFirstCommitKeepsItsPosition() throws Exception {
+        join("b", "a");
+        outsider.withTags("c").heartbeat("third", name, name);
+        assertThat(pull(outsider, committed(outsider))).isEqualTo("c");
+
+        leave(outsider);
+        commit(old, 4);
+        commit(canary, 4);
+
+        assertThat(restart(outsider, "c")).isEqualTo("c");
+    }
+
+    @Test
+    void lateCommitDoesNotMoveTheGroupBackToACoveredFilter() throws Exception {
+        join("a", "a||b");
+        commit(old, 1);
+        leave(old);
+        commit(canary, 4);
+        leave(canary);
+
+        commitLate(canary, 4);
+
+        assertThat(committed(outsider)).isEqualTo(4);
+    }
+
     @Test
     void explicitCommitAfterUnregisteringReplacesAReset() throws Exception {
         old.heartbeat("old", name, name);

@@ -175,12 +175,10 @@ public record MetadataEditor(AdminSession admin) {
                 "offset reset of group " + group + " for topic " + name,
                 () -> {
                     commit(group, targets);
-                    if (!running.isEmpty()) {
-                        // A reset that fails must fence nobody, so the first write comes before
-                        // the fence. The second one replaces the commits in between.
-                        await(admin.user().fenceCommits(group, targets));
-                        commit(group, targets);
-                    }
+                    // A reset that fails must fence nobody, so the first write comes before
+                    // the fence. The second one replaces the commits in between.
+                    await(admin.user().fenceCommits(group, targets));
+                    commit(group, targets);
                     return running;
                 });
     }

@@ -34,8 +34,10 @@ import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -157,6 +159,18 @@ public final class Broker implements AutoCloseable {
                                         .filter(member -> member.kind() != GroupMember.Kind.POP)
                                         .flatMap(member -> member.subscriptions().stream())
                                         .anyMatch(each -> each.topic().equals(name)));
+    }
+
+    /// Keeps the last commits of consumers that have just unregistered from undoing a reset that follows.
+    public CompletableFuture<?> fenceFormerMembers(String group, TopicView topic) {
+        if (!supports(FormatLevel.V0_4)) {
+            return CompletableFuture.allOf();
+        }
+        Map<Long, Long> offsets = new TreeMap<>();
+        topic.partitionIds().forEach(id -> offsets.put(id, ClientRpcs.OffsetsReset.UNANNOUNCED));
+        return fenceCommits(
+                new ClientRpcs.OffsetsReset(
+                        new GroupKey(topic.namespace(), group, false), offsets));
     }
 
     /// Returns the broker as a user may use it in its home namespace. Cheap.

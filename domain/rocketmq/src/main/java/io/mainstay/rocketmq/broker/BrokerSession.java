@@ -470,7 +470,7 @@ public final class BrokerSession {
     }
 
     public void leave(ClientChannel channel, String group, boolean asProducer) {
-        broker.clients().unregister(key(group, asProducer), channel);
+        broker.clients().leave(key(group, asProducer), channel);
     }
 
     /// Returns the group's consumers at all reachable nodes.

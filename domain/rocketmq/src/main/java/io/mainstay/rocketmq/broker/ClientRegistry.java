@@ -158,17 +158,23 @@ public final class ClientRegistry {
         return formerMembers.find(key, channel);
     }
 
-    /// Removes a client from a group at its own request. A consumer becomes one of the [FormerMembers].
-    synchronized void unregister(GroupKey key, ClientChannel channel) {
-        if (groups.get(key) instanceof Group group
-                && memberOf(key, channel) instanceof GroupMember member) {
-            Map<Long, QueueProgress> queues = group.progress.getOrDefault(channel, Map.of());
-            GroupView mixed = group.isMixed ? group.lastMixed : recentMixedView(key);
+    /// Returns a member's progress by partition id.
+    synchronized Map<Long, QueueProgress> progressOf(GroupKey key, ClientChannel channel) {
+        return groups.get(key) instanceof Group group
+                ? Map.copyOf(group.progress.getOrDefault(channel, Map.of()))
+                : Map.of();
+    }
+
+    /// Makes a consumer one of the [FormerMembers].
+    ///
+    /// @param readers see [FormerMembers.Entry]
+    synchronized void unregister(
+            GroupKey key, ClientChannel channel, Map<String, List<Integer>> readers) {
+        if (memberOf(key, channel) instanceof GroupMember member) {
+            Map<Long, QueueProgress> queues = progressOf(key, channel);
             leave(key, channel);
-            if (!key.ofProducers()) {
-                long bytes = bytesOf(member) + QueueProgress.BYTES * queues.size();
-                formerMembers.add(key, channel, member, mixed, queues, bytes);
-            }
+            long bytes = bytesOf(member) + QueueProgress.BYTES * queues.size();
+            formerMembers.add(key, channel, member, readers, queues, bytes);
         }
     }
 
@@ -180,7 +186,7 @@ public final class ClientRegistry {
         }
     }
 
-    private void leave(GroupKey key, ClientChannel channel) {
+    synchronized void leave(GroupKey key, ClientChannel channel) {
         if (groups.get(key) instanceof Group group
                 && clients.get(channel) instanceof Client client
                 && group.members.remove(channel) instanceof Registration left) {
@@ -402,9 +408,12 @@ public final class ClientRegistry {
                                                 (latest, _) -> latest)));
     }
 
-    /// Notes a reset for this node's push consumers.
+    /// Notes a reset for this node's push consumers and former members.
     synchronized void onReset(ClientRpcs.OffsetsReset reset) {
         formerMembers.onReset(reset);
+        if (reset.offsets().containsValue(ClientRpcs.OffsetsReset.UNANNOUNCED)) {
+            return;
+        }
         for (Registration each : local(reset.group())) {
             if (each.member.kind() == GroupMember.Kind.PUSH) {
                 reset.offsets()

@@ -29,7 +29,10 @@ final class ClientRpcs {
 
     /// @param offsets by partition id
     @Encoded
-    record OffsetsReset(GroupKey group, Map<Long, Long> offsets) {}
+    record OffsetsReset(GroupKey group, Map<Long, Long> offsets) {
+        /// The offset of a reset that no member is to follow.
+        static final long UNANNOUNCED = Long.MAX_VALUE;
+    }
 
     /// @param topic its number
     @Encoded

@@ -19,11 +19,14 @@ import java.util.concurrent.TimeUnit;
 final class FormerMembers {
     private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// @param mixed the group before the member left, if its members had recently subscribed differently
+    /// The estimated heap of an element of [Entry#readers].
+    private static final long READER_BYTES = 24;
+
+    /// @param readers by topic, those that the member's commits had to keep a position for when it left
     /// @param progress by partition id, without the queues that another consumer on the connection has taken over. Thread-safe
     record Entry(
             GroupMember member,
-            @Nullable GroupView mixed,
+            Map<String, List<Integer>> readers,
             Map<Long, QueueProgress> progress,
             long bytes,
             long leftNanos) {}
@@ -37,22 +40,28 @@ final class FormerMembers {
         this.clock = clock;
     }
 
-    /// @param bytes the heap of the member and its progress, which is counted even above the limit because the caller has just released it
+    /// Does nothing if the node has no memory for the entry.
+    ///
+    /// @param memberBytes the heap of the member and its progress
     void add(
             GroupKey key,
             ClientChannel channel,
             GroupMember member,
-            @Nullable GroupView mixed,
+            Map<String, List<Integer>> readers,
             Map<Long, QueueProgress> progress,
-            long bytes) {
+            long memberBytes) {
         remove(key, channel);
-        memory.add(bytes);
+        long bytes =
+                memberBytes + READER_BYTES * readers.values().stream().mapToLong(List::size).sum();
+        if (!memory.tryAdd(bytes)) {
+            return;
+        }
         entries.computeIfAbsent(channel, _ -> new HashMap<>())
                 .put(
                         key,
                         new Entry(
                                 member,
-                                mixed,
+                                readers,
                                 new ConcurrentHashMap<>(progress),
                                 bytes,
                                 clock.nanoTime()));

@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /// The members of a consumer group, divided into *cohorts* with equal subscriptions. Immutable.
@@ -72,14 +71,10 @@ final class GroupView {
                         .toList();
     }
 
-    /// Returns this view with a former member, and with those of the view that it has left.
-    GroupView with(String group, GroupMember member, @Nullable GroupView earlier) {
-        Set<GroupMember> all = new LinkedHashSet<>(members);
-        all.add(member);
-        if (earlier != null) {
-            all.addAll(earlier.members);
-        }
-        return new GroupView(group, List.copyOf(all));
+    /// Returns this view with a former member.
+    GroupView with(String group, GroupMember member) {
+        return new GroupView(
+                group, Stream.concat(members.stream(), Stream.of(member)).distinct().toList());
     }
 
     private static Map<String, MessageFilter> parse(List<Subscription> subscriptions) {

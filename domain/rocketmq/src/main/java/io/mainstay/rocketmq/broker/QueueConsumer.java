@@ -20,13 +20,14 @@ import io.mainstay.topics.api.TopicView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// A client that was admitted to a consumer group, and that chooses its queues and tracks its offsets itself. Valid for one request. Topics must come from [BrokerSession#topic] with the permission to read.
 public final class QueueConsumer {
@@ -74,7 +75,7 @@ public final class QueueConsumer {
                         && kept.hasReached(offset))) {
             return null;
         }
-        GroupView earlier = view.with(key.name(), former.member(), former.mixed());
+        GroupView earlier = view.with(key.name(), former.member());
         return new QueueConsumer(broker, session, key, earlier, channel, former.member(), former);
     }
 
@@ -400,21 +401,7 @@ public final class QueueConsumer {
             throw BrokerException.invalid("The offset must not be negative, but is " + offset);
         }
         int reader = view.readerOf(member, nameOf(topic));
-        List<Integer> active = view.activeReaders(nameOf(topic));
-        if (reader != GroupOffsetStore.NO_READER
-                && !view.isMixed()
-                && broker.clients().recentMixedView(key) instanceof GroupView mixed) {
-            // The member may still lag behind the last commit of a cohort that has just left.
-            // That cohort also needs a position, in case nobody has committed while it was here.
-            List<Integer> alsoConsumed = mixed.coveredReaders(nameOf(topic));
-            active =
-                    Stream.concat(
-                                    Stream.of(reader),
-                                    mixed.activeReaders(nameOf(topic)).stream()
-                                            .filter(other -> !alsoConsumed.contains(other)))
-                            .distinct()
-                            .toList();
-        }
+        List<Integer> active = activeReaders(nameOf(topic));
         retainFilters(view.subscriptionsTo(nameOf(topic)));
         if (progress(topic, queue).onCommit(offset)
                 && isPullConsumer()
@@ -432,8 +419,60 @@ public final class QueueConsumer {
                 : null;
     }
 
+    /// Returns the readers that a commit keeps a position for; none if all members subscribe alike.
+    private List<Integer> activeReaders(String topic) {
+        int reader = view.readerOf(member, topic);
+        Set<Integer> active = new LinkedHashSet<>(view.activeReaders(topic));
+        if (reader == GroupOffsetStore.NO_READER) {
+            return List.copyOf(active);
+        }
+        if (!view.isMixed() && broker.clients().recentMixedView(key) instanceof GroupView mixed) {
+            // The member may still lag behind the last commit of a cohort that has just left.
+            // That cohort also needs a position, in case nobody has committed while it was here.
+            active.addAll(mixed.activeReaders(topic));
+            mixed.coveredReaders(topic).forEach(active::remove);
+            active.add(reader);
+        }
+        if (former != null) {
+            active.addAll(former.readers().getOrDefault(topic, List.of()));
+        }
+        return List.copyOf(active);
+    }
+
+    /// Removes the member from its group, after the group's earlier commits at this node.
+    public CompletableFuture<?> unregister() {
+        if (member == null) {
+            return flushOffsets();
+        }
+        Map<String, List<Integer>> readers = new HashMap<>();
+        for (var each : broker.clients().progressOf(key, channel).entrySet()) {
+            if (topicOf(each.getKey()) instanceof TopicView topic
+                    && !readers.computeIfAbsent(nameOf(topic), this::remainingReaders).isEmpty()) {
+                // Without a position, the others could pass its messages before its last commit.
+                int queue = TopicView.indexOf(each.getKey());
+                each.getValue()
+                        .uncommittedStart()
+                        .ifPresent(offset -> commitLater(topic, queue, offset));
+            }
+        }
+        return flushOffsets().thenRun(() -> broker.clients().unregister(key, channel, readers));
+    }
+
+    /// Returns the active readers that still need a position once all members have left.
+    private List<Integer> remainingReaders(String topic) {
+        int reader = view.readerOf(member, topic);
+        List<Integer> covered = view.coveredReaders(topic);
+        return activeReaders(topic).stream()
+                .filter(each -> each == reader || !covered.contains(each))
+                .toList();
+    }
+
+    private @Nullable TopicView topicOf(long partition) {
+        return session.namespace().store().topics().topicOf(partition);
+    }
+
     /// Completes when the group's earlier commits at this node have ended.
-    public CompletableFuture<?> flushOffsets() {
+    private CompletableFuture<?> flushOffsets() {
         return broker.offsets.flush(key);
     }
 
@@ -453,8 +492,7 @@ public final class QueueConsumer {
     /// A member that has handed over a queue lets the others lock it first.
     private boolean mayLock(long partition) {
         return broker.clients().progress(key, channel, partition).mayLock()
-                || (session.namespace().store().topics().topicOf(partition)
-                                instanceof TopicView topic
+                || (topicOf(partition) instanceof TopicView topic
                         && ownsLock(topic, TopicView.indexOf(partition)));
     }
 

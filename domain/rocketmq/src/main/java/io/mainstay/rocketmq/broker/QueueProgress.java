@@ -7,6 +7,7 @@ import io.mainstay.rocketmq.api.PullResult;
 import io.mainstay.topics.api.GroupOffsetStore;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks one member's queries, pulls and commits in one queue, on one connection. Thread-safe.
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// - An orderly member *hands over* its lock once it has committed every message that it received.
 final class QueueProgress {
     /// The estimated heap, with the entry of a map.
-    static final long BYTES = 184;
+    static final long BYTES = 200;
 
     /// A client follows one reset after another, and takes 10 s for each.
     private static final long RESET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -49,6 +50,12 @@ final class QueueProgress {
     private long deliveredEnd = NONE;
 
     private long committed = NONE;
+
+    /// Whether the latest query found no offset, and the offset of the first pull after it.
+    private boolean isUncommitted;
+
+    private long firstOffset = NONE;
+
     private boolean isSeeking;
     private boolean isSeekAnnounced;
     private boolean isResuming;
@@ -67,6 +74,7 @@ final class QueueProgress {
 
     synchronized void onReset(long offset) {
         resetOffset = offset;
+        isUncommitted = false;
         pullOffset = NONE;
         resetNanos = clock.nanoTime();
     }
@@ -78,6 +86,8 @@ final class QueueProgress {
         nextOffset = Math.max(0, offset);
         deliveredEnd = 0;
         committed = offset;
+        isUncommitted = offset == NONE;
+        firstOffset = NONE;
         isSeeking = false;
         replayEnd = 0;
     }
@@ -94,7 +104,15 @@ final class QueueProgress {
     synchronized boolean onCommit(long offset) {
         boolean isRewind = offset < committed;
         committed = offset;
+        isUncommitted = false;
         return isRewind;
+    }
+
+    /// Returns the offset that the member chose in a queue without one, until its first commit.
+    synchronized OptionalLong uncommittedStart() {
+        return isUncommitted && firstOffset != NONE
+                ? OptionalLong.of(firstOffset)
+                : OptionalLong.empty();
     }
 
     /// Whether the member has pulled or committed up to an offset.
@@ -122,6 +140,9 @@ final class QueueProgress {
                     !isSeekAnnounced
                             && (nextOffset == NONE || (isResuming && offset == pullOffset));
             replayEnd = Math.max(replayEnd, nextOffset);
+        }
+        if (firstOffset == NONE) {
+            firstOffset = offset;
         }
         if (deliveredEnd == NONE) {
             deliveredEnd = offset;

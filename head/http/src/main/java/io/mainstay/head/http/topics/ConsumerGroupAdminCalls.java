@@ -194,7 +194,7 @@ final class ConsumerGroupAdminCalls {
                             request,
                             broker == null || body.dryRun()
                                     ? CompletableFuture.completedFuture(false)
-                                    : broker.hasRemotingConsumers(group, topic),
+                                    : prepareReset(broker, group, topic),
                             request.onLoop(
                                     isRunning -> {
                                         if (isRunning) {
@@ -254,6 +254,18 @@ final class ConsumerGroupAdminCalls {
                     "'to' has an invalid value: '%s'".formatted(to),
                     "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z");
         }
+    }
+
+    /// Returns whether running RocketMQ consumers would overwrite the offsets.
+    private static CompletableFuture<Boolean> prepareReset(
+            Broker broker, String group, TopicView topic) {
+        return broker.hasRemotingConsumers(group, topic)
+                .thenCompose(
+                        isRunning ->
+                                isRunning
+                                        ? CompletableFuture.completedFuture(true)
+                                        : broker.fenceFormerMembers(group, topic)
+                                                .thenApply(_ -> false));
     }
 
     private static void onOffsetsReset(

@@ -197,7 +197,7 @@ final class MembershipHandler {
                 .eventLoop()
                 .schedule(() -> delay.complete(true), LAST_COMMITS_MS, TimeUnit.MILLISECONDS);
         return delay.thenCompose(_ -> call.query(group))
-                .thenCompose(QueueConsumer::flushOffsets)
+                .thenCompose(QueueConsumer::unregister)
                 .handle(
                         (_, _) -> {
                             call.session().leave(client, group, false);
