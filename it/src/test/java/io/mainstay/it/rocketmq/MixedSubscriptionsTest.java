@@ -91,11 +91,16 @@ class MixedSubscriptionsTest {
         return Long.parseLong(member.call(14, queue).getExtFields().get("offset"));
     }
 
-    /// Commits as the Java clients do, and waits until the node has stored the result.
-    private void commitLate(RemotingWireClient member, long offset) throws Exception {
+    /// Commits as the Java clients do.
+    private void writeCommit(RemotingWireClient member, long offset) throws Exception {
         var request = member.request(15, queue + "&commitOffset=" + offset, new byte[0]);
         request.markOnewayRPC();
         member.write(request);
+    }
+
+    /// Also waits until the node has stored the result.
+    private void commitLate(RemotingWireClient member, long offset) throws Exception {
+        writeCommit(member, offset);
         leave(member);
     }
 
@@ -106,6 +111,15 @@ class MixedSubscriptionsTest {
 
     private void resetToStart() throws Exception {
         outsider.succeed(222, "queueId=0&offset=0&topic=%s&group=%1$s".formatted(name));
+    }
+
+    private void resetToStart(boolean isByAdminApi) throws Exception {
+        if (isByAdminApi) {
+            InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
+            assertThat(cli.run("group", "reset", name, name, "--to=earliest").err()).isEmpty();
+        } else {
+            resetToStart();
+        }
     }
 
     @ParameterizedTest
@@ -165,22 +179,40 @@ class MixedSubscriptionsTest {
         commit(old, 4);
         leave(old);
 
-        if (isByAdminApi) {
-            InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
-            assertThat(cli.run("group", "reset", name, name, "--to=earliest").err()).isEmpty();
-        } else {
-            resetToStart();
-        }
+        resetToStart(isByAdminApi);
+        writeCommit(old, 0);
         commitLate(old, 4);
 
         assertThat(restart(old, "b")).isEqualTo("b");
     }
 
-    @Test
-    void memberThatUnregistersBeforeItsFirstCommitKeepsItsPosition() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"false, a", "true, a", "false, a||b", "true, a||b"})
+    void filterThatReturnsLateAfterAResetGetsItsUnconsumedMessages(
+            boolean isByAdminApi, String tags) throws Exception {
+        join("b||c", tags);
+        commit(old, 4);
+        commit(canary, 4);
+        leave(old);
+        leave(canary);
+
+        resetToStart(isByAdminApi);
+        assertThat(restart(old, "b||c")).isEqualTo("bc");
+        commit(old, 4);
+
+        assertThat(restart(canary, tags)).isEqualTo("aa");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heartbeat", "query", "pull"})
+    void memberThatUnregistersBeforeItsFirstCommitKeepsItsPosition(String last) throws Exception {
         join("b", "a");
         outsider.withTags("c").heartbeat("third", name, name);
-        assertThat(pull(outsider, committed(outsider))).isEqualTo("c");
+        switch (last) {
+            case "query" -> assertThat(committed(outsider)).isZero();
+            case "pull" -> assertThat(pull(outsider, committed(outsider))).isEqualTo("c");
+            default -> {}
+        }
 
         leave(outsider);
         commit(old, 4);

@@ -88,14 +88,11 @@ final class FormerMembers {
     void onReset(ClientRpcs.OffsetsReset reset) {
         for (Map<GroupKey, Entry> byGroup : entries.values()) {
             if (byGroup.get(reset.group()) instanceof Entry entry) {
-                reset.offsets()
-                        .forEach(
-                                (partition, offset) -> {
-                                    if (entry.progress.get(partition)
-                                            instanceof QueueProgress kept) {
-                                        kept.onReset(offset);
-                                    }
-                                });
+                for (long partition : reset.offsets().keySet()) {
+                    if (entry.progress.get(partition) instanceof QueueProgress kept) {
+                        kept.onReset(ClientRpcs.OffsetsReset.UNANNOUNCED);
+                    }
+                }
             }
         }
     }

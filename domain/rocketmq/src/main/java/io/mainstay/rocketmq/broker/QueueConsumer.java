@@ -15,10 +15,13 @@ import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupOffsetStore.Commit;
 import io.mainstay.topics.api.GroupOffsetStore.Position;
 import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +40,8 @@ public final class QueueConsumer {
 
     /// How soon an idle orderly member notices that its lock is due to another cohort.
     private static final long HANDOVER_POLL_MS = 5_000;
+
+    private static final long MAX_NEW_QUEUE_BYTES = 1L << 30;
 
     private final Broker broker;
     private final BrokerSession session;
@@ -65,6 +70,11 @@ public final class QueueConsumer {
         this.channel = channel;
         this.member = member;
         this.former = former;
+    }
+
+    /// Whether a group without an offset starts at 0. RocketMQ does so while the queue's first message is in its page cache. Applications rely on that for new topics and new queues.
+    public static boolean startsAtZero(PartitionOffsets range) {
+        return range.start() == 0 && range.bytes() < MAX_NEW_QUEUE_BYTES;
     }
 
     /// Returns the client as it was before it unregistered, if a commit can be one of its last.
@@ -309,9 +319,7 @@ public final class QueueConsumer {
         GroupMember.Subscription own = subscriptionTo(topic).orElse(null);
         QueueProgress progress = progress(topic, queue);
         forgetFormerProgress(topic, queue);
-        return position(topic, queue)
-                .thenComposeAsync(
-                        position -> retainPosition(topic, queue, position), broker.scheduler)
+        return retainedPosition(topic, queue)
                 .thenApplyAsync(
                         position -> {
                             long offset =
@@ -325,25 +333,29 @@ public final class QueueConsumer {
                         broker.scheduler);
     }
 
+    private CompletableFuture<Position> retainedPosition(TopicView topic, int queue) {
+        return position(topic, queue)
+                .thenComposeAsync(
+                        position -> retainPosition(topic, queue, position), broker.scheduler);
+    }
+
     /// Stores the position of a filter that is new in a shared topic. Its members may leave before
     /// any commit, and the other filters would then move the group past their messages.
     private CompletableFuture<Position> retainPosition(
             TopicView topic, int queue, Position position) {
         int reader = view.readerOf(member, nameOf(topic));
-        List<Integer> active = view.activeReaders(nameOf(topic));
-        List<Integer> covered = view.coveredReaders(nameOf(topic));
-        if (!active.contains(reader)
-                || covered.contains(reader)
-                || position.offset() == GroupOffsetStore.NONE
-                || position.byReader().containsKey(reader)) {
+        if (position.byReader().containsKey(reader) || !needsOwnPosition(nameOf(topic))) {
             return completedFuture(position);
         }
-        retainFilters(view.subscriptionsTo(nameOf(topic)));
-        // A commit with active readers moves no position back, so offset 0 only adds the missing
-        // ones.
-        Commit unchanged = new Commit(topic.partitionId(queue), 0, reader, active, covered);
-        return broker.offsets
-                .commit(key, unchanged, storedFilter(topic))
+        // In other queues without an offset, the client chooses where it starts.
+        CompletableFuture<Boolean> isStartKnown =
+                position.offset() == GroupOffsetStore.NONE
+                        ? session.range(topic, queue).thenApply(QueueConsumer::startsAtZero)
+                        : completedFuture(true);
+        return isStartKnown
+                .thenComposeAsync(
+                        isKnown -> isKnown ? addPositions(topic, queue) : completedFuture(""),
+                        broker.scheduler)
                 .thenApply(
                         error -> {
                             if (!error.isEmpty()) {
@@ -351,6 +363,26 @@ public final class QueueConsumer {
                             }
                             return position;
                         });
+    }
+
+    private boolean needsOwnPosition(String topic) {
+        int reader = view.readerOf(member, topic);
+        return activeReaders(topic).contains(reader)
+                && !view.coveredReaders(topic).contains(reader);
+    }
+
+    /// A commit with active readers moves no position back, so offset 0 only adds the missing ones.
+    private CompletableFuture<String> addPositions(TopicView topic, int queue) {
+        String name = nameOf(topic);
+        retainFilters(view.subscriptionsTo(name));
+        Commit unchanged =
+                new Commit(
+                        topic.partitionId(queue),
+                        0,
+                        view.readerOf(member, name),
+                        activeReaders(name),
+                        view.coveredReaders(name));
+        return broker.offsets.commit(key, unchanged, storedFilter(topic));
     }
 
     /// Completes when the offset is durable.
@@ -455,7 +487,25 @@ public final class QueueConsumer {
                         .ifPresent(offset -> commitLater(topic, queue, offset));
             }
         }
-        return flushOffsets().thenRun(() -> broker.clients().unregister(key, channel, readers));
+        return retainPositions(member)
+                .handle((_, _) -> flushOffsets())
+                .thenCompose(flushed -> flushed)
+                .thenRun(() -> broker.clients().unregister(key, channel, readers));
+    }
+
+    /// Covers the queues that the member has not been assigned yet.
+    private CompletableFuture<?> retainPositions(GroupMember self) {
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (GroupMember.Subscription each : self.subscriptions()) {
+            if (needsOwnPosition(each.topic())
+                    && topics().topic(RocketMqNames.storedTopic(each.topic()))
+                            instanceof TopicView topic) {
+                for (int queue = 0; queue < topic.partitions(); queue++) {
+                    all.add(retainedPosition(topic, queue));
+                }
+            }
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     }
 
     /// Returns the active readers that still need a position once all members have left.
@@ -468,7 +518,11 @@ public final class QueueConsumer {
     }
 
     private @Nullable TopicView topicOf(long partition) {
-        return session.namespace().store().topics().topicOf(partition);
+        return topics().topicOf(partition);
+    }
+
+    private TopicsView topics() {
+        return session.namespace().store().topics();
     }
 
     /// Completes when the group's earlier commits at this node have ended.

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 public interface GroupOffsetStore {
     long NONE = -1;
 
-    /// The reader of a commit that replaces all positions.
+    /// The reader of a commit that moves all positions.
     int NO_READER = 0;
 
     /// @return empty once the offsets are durable, otherwise an error message. They may then be stored or not

@@ -359,7 +359,8 @@ public final class ConsumerGroupCoordinator {
     }
 
     LocalConsumerGroupAdmin localAdmin() {
-        return new LocalConsumerGroupAdmin(service(), offsets, topicStore, this::ensureTopic);
+        return new LocalConsumerGroupAdmin(
+                service(), offsets, offsetService, topicStore, this::ensureTopic);
     }
 
     /// Handles a request from a group member or an admin tool, as a Kafka broker does. The result

@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Resets a consumer group's offsets for a topic by committing them on the group's behalf.
-record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) {
+record GroupOffsetResetter(
+        OffsetRequestHandler offsets, GroupOffsetService positions, TopicStore topicStore) {
 
     /// @param committed the group's current offsets, by partition
     CompletableFuture<ResetOutcome> reset(
@@ -100,16 +101,32 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
 
     private CompletableFuture<ResetOutcome> commit(
             String group, TopicView topic, List<OffsetChange> changes) {
+        return positions
+                .read(group, topic.partitionIds())
+                .thenCompose(stored -> commit(group, topic, changes, stored));
+    }
+
+    /// @param stored by partition id
+    private CompletableFuture<ResetOutcome> commit(
+            String group,
+            TopicView topic,
+            List<OffsetChange> changes,
+            Map<Long, ReaderOffsets> stored) {
         OffsetCommitRequestTopic requestTopic =
                 new OffsetCommitRequestTopic().setName(topic.name());
         for (OffsetChange change : changes) {
+            String metadata =
+                    stored.get(topic.partitionId(change.partition()))
+                                    instanceof ReaderOffsets before
+                            ? before.resetTo(change.to()).metadata()
+                            : "";
             requestTopic
                     .partitions()
                     .add(
                             new OffsetCommitRequestPartition()
                                     .setPartitionIndex(change.partition())
                                     .setCommittedOffset(change.to())
-                                    .setCommittedMetadata(""));
+                                    .setCommittedMetadata(metadata));
         }
         OffsetCommitRequestData request =
                 new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(requestTopic));

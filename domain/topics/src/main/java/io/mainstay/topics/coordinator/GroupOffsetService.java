@@ -182,7 +182,7 @@ final class GroupOffsetService implements GroupOffsetStore {
     }
 
     /// The result lacks the partitions of deleted topics.
-    private CompletableFuture<Map<Long, ReaderOffsets>> read(String group, List<Long> ids) {
+    CompletableFuture<Map<Long, ReaderOffsets>> read(String group, List<Long> ids) {
         return read(group, ids, false);
     }
 

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 record LocalConsumerGroupAdmin(
         GroupCoordinatorService service,
         OffsetRequestHandler offsets,
+        GroupOffsetService positions,
         TopicStore topicStore,
         Supplier<CompletableFuture<Boolean>> ensureTopic)
         implements ConsumerGroupAdmin {
@@ -234,7 +235,7 @@ record LocalConsumerGroupAdmin(
                                     committed.put(groupOffset.partition(), groupOffset.offset());
                                 }
                             }
-                            return new GroupOffsetResetter(offsets, topicStore)
+                            return new GroupOffsetResetter(offsets, positions, topicStore)
                                     .reset(name, topic, to, dryRun, committed);
                         })
                 .exceptionally(

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A committed offset, with the positions of the group's readers in its metadata: `r<reader>:<offset>:<last active, Unix ms>;` for each, with `c` instead of `r` if it is covered. A reset or a Kafka consumer replaces the metadata, and so all positions.
+/// A committed offset, with the positions of the group's readers in its metadata: `r<reader>:<offset>:<last active, Unix ms>;` for each, with `c` instead of `r` if it is covered. A Kafka client replaces the metadata, and so all positions.
 ///
 /// From format level 6 on, `f<reader>:<first offset>:<filter, Base64>;` follows for as many readers as fit.
 @Encoded
@@ -88,7 +88,7 @@ record ReaderOffsets(long offset, String metadata) {
     /// @param filter that of the commit's reader
     ReaderOffsets apply(Commit commit, @Nullable String filter, long nowMs) {
         if (commit.reader() == GroupOffsetStore.NO_READER) {
-            return new ReaderOffsets(commit.offset(), "");
+            return resetTo(commit.offset());
         }
         SortedMap<Integer, Mark> marks = marks();
         Position before = position();
@@ -124,21 +124,36 @@ record ReaderOffsets(long offset, String metadata) {
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(marks::remove);
+        return new ReaderOffsets(
+                slowest,
+                marks.keySet().equals(Set.of(commit.reader()))
+                        ? ""
+                        : metadataOf(marks, rangesAfter(before, commit, filter)));
+    }
+
+    /// Moves every reader to an offset. Absent ones keep a position, so that the first to return does not pass their messages.
+    ReaderOffsets resetTo(long target) {
+        SortedMap<Integer, Mark> marks = marks();
+        marks.replaceAll((_, mark) -> new Mark(target, mark.activeMs, mark.isCovered));
+        Map<Integer, ConsumedRange> ranges = new TreeMap<>(position().consumed());
+        ranges.replaceAll((_, range) -> new ConsumedRange(target, target, range.filter()));
+        return new ReaderOffsets(target, metadataOf(marks, ranges));
+    }
+
+    private static String metadataOf(Map<Integer, Mark> marks, Map<Integer, ConsumedRange> ranges) {
         StringBuilder text = new StringBuilder();
-        if (!marks.keySet().equals(Set.of(commit.reader()))) {
-            marks.forEach(
-                    (reader, mark) ->
-                            text.append(
-                                    (mark.isCovered ? "c" : "r")
-                                            + reader
-                                            + ":"
-                                            + mark.offset
-                                            + ":"
-                                            + mark.activeMs
-                                            + ";"));
-            appendRanges(text, marks, rangesAfter(before, commit, filter));
-        }
-        return new ReaderOffsets(slowest, text.toString());
+        marks.forEach(
+                (reader, mark) ->
+                        text.append(
+                                (mark.isCovered ? "c" : "r")
+                                        + reader
+                                        + ":"
+                                        + mark.offset
+                                        + ":"
+                                        + mark.activeMs
+                                        + ";"));
+        appendRanges(text, marks, ranges);
+        return text.toString();
     }
 
     /// Gives each new reader a range that starts at its position. A range never grows backwards: its

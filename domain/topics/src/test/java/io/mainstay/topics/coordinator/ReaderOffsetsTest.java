@@ -62,8 +62,13 @@ class ReaderOffsetsTest {
     }
 
     @Test
-    void resetReplacesAllPositions() {
-        assertThat(split.apply(Commit.of(0, 5), 8)).isEqualTo(new ReaderOffsets(5, ""));
+    void resetMovesAllPositionsAndRanges() {
+        ReaderOffsets offsets = split.apply(new Commit(0, 70, 5, List.of(), List.of()), "TAG a", 8);
+
+        assertThat(offsets.apply(Commit.of(0, 20), 9))
+                .isEqualTo(new ReaderOffsets(20, "r-1:20:7;r3:20:7;r5:20:8;f5:20:VEFHIGE;"));
+        assertThat(new ReaderOffsets(10, "of a Kafka client").resetTo(5))
+                .isEqualTo(new ReaderOffsets(5, ""));
     }
 
     @Test

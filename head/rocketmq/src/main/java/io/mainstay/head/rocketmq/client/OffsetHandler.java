@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mainstay.head.rocketmq.remoting.RemotingCall;
 import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.head.rocketmq.wire.ResponseCode;
+import io.mainstay.rocketmq.broker.QueueConsumer;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
@@ -14,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests for the offsets of a queue, and of a group in it.
 final class OffsetHandler {
-    /// RocketMQ starts a new group at 0 while the queue's first message is in its page cache. Applications rely on that for new topics and new queues.
-    private static final long MAX_NEW_QUEUE_BYTES = 1L << 30;
-
     private OffsetHandler() {}
 
     private static CompletableFuture<TopicView> topic(RemotingCall call, byte operation) {
@@ -66,9 +64,7 @@ final class OffsetHandler {
         return range(call)
                 .thenApply(
                         range ->
-                                acceptsZero
-                                                && range.start() == 0
-                                                && range.bytes() < MAX_NEW_QUEUE_BYTES
+                                acceptsZero && QueueConsumer.startsAtZero(range)
                                         ? responseOf(0)
                                         : RemotingCommand.error(
                                                 ResponseCode.QUERY_NOT_FOUND,
