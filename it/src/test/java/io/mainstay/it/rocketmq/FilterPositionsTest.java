@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.rocketmq.stock.StockClients;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +30,9 @@ import java.util.Map;
 /// Tests the positions of a consumer group whose members subscribe differently.
 @Timeout(180)
 class FilterPositionsTest {
+    private static final int RETRY_IMMEDIATELY = 20;
+    private static final int OFFSET_MOVED = 21;
+    private static final int QUERY_NOT_FOUND = 22;
 
     @AutoClose private static EmbeddedNode node;
 
@@ -62,6 +69,92 @@ class FilterPositionsTest {
 
             assertThat(b.heartbeat("b", "brief", "brief").getCode()).isZero();
             assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "1");
+        }
+    }
+
+    @Test
+    void queryBeforeTheHeartbeatDoesNotSkipTheMessagesOfAnAbsentFilter() throws Exception {
+        String queue = queueFields("back", "back");
+        RemotingWireClient.idOf(wire.send("back", "TAGS:a", "waiting"));
+        try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a");
+                var vip = new RemotingWireClient(node.rocketMqAddress())) {
+            a.heartbeat("a", "back", "back");
+            wire.withTags("b").heartbeat("b", "back", "back");
+            a.succeed(15, queue);
+            a.succeed(35, "clientID=a&consumerGroup=back");
+            wire.succeed(35, "clientID=b&consumerGroup=back");
+            wire.heartbeat("b", "back", "back");
+            wire.succeed(15, queue + "&commitOffset=1");
+
+            assertThat(a.call(14, queue).getExtFields()).containsEntry("offset", "1");
+            a.heartbeat("a", "back", "back");
+            a.succeed(15, queue + "&commitOffset=1");
+            var moved = a.call(11, queue + "&sysFlag=1&queueOffset=1&commitOffset=1");
+            assertThat(moved.getCode()).isEqualTo(OFFSET_MOVED);
+            assertThat(moved.getExtFields()).containsEntry("nextBeginOffset", "0");
+            a.succeed(15, queue + "&commitOffset=1");
+
+            assertThat(vip.call(14, queue).getExtFields()).containsEntry("offset", "0");
+            assertThat(a.call(11, queue + "&sysFlag=0").getCode()).isEqualTo(RETRY_IMMEDIATELY);
+            assertThat(pullBodies(a, queue)).isEqualTo("waiting");
+            a.succeed(15, queue + "&commitOffset=1");
+            assertThat(a.call(14, queue).getExtFields()).containsEntry("offset", "1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void filtersOfANewGroupStartWhereTheQueueEndedForTheFirstOne(boolean isFirstAlone)
+            throws Exception {
+        String name = "trimmed-" + isFirstAlone;
+        String queue = queueFields(name, name);
+        createQueueWithoutFirstMessage(name);
+        try (var b = new RemotingWireClient(node.rocketMqAddress()).withTags("b")) {
+            wire.withTags("a").heartbeat("a", name, name);
+            if (isFirstAlone) {
+                assertThat(wire.call(14, queue).getCode()).isEqualTo(QUERY_NOT_FOUND);
+            }
+            b.heartbeat("b", name, name);
+            if (!isFirstAlone) {
+                b.succeed(35, "clientID=b&consumerGroup=" + name);
+            }
+            RemotingWireClient.idOf(wire.send(name, "TAGS:b", "new"));
+            wire.succeed(15, queue + "&commitOffset=3");
+
+            b.heartbeat("b", name, name);
+            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "2");
+            assertThat(pullBodies(b, queue + "&queueOffset=2")).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void pullConsumerThatLeavesANewGroupAfterItsQueryKeepsItsMessages() throws Exception {
+        String queue = queueFields("queried", "queried");
+        createQueueWithoutFirstMessage("queried");
+        try (var b = new RemotingWireClient(node.rocketMqAddress()).withTags("b")) {
+            wire.withTags("a").heartbeat("a", "queried", "queried");
+            b.asPullConsumer().heartbeat("b", "queried", "queried");
+            assertThat(b.call(14, queue).getCode()).isEqualTo(QUERY_NOT_FOUND);
+            b.succeed(35, "clientID=b&consumerGroup=queried");
+            // The node forgets a group without members, so only a stored position remains.
+            wire.succeed(35, "clientID=a&consumerGroup=queried");
+            wire.heartbeat("a", "queried", "queried");
+            wire.succeed(15, queue + "&commitOffset=2");
+
+            b.heartbeat("b", "queried", "queried");
+            assertThat(b.call(14, queue).getExtFields()).containsEntry("offset", "0");
+        }
+    }
+
+    /// The queue then has one message, with the tag `b` at offset 1.
+    private void createQueueWithoutFirstMessage(String topic) throws Exception {
+        for (String tag : List.of("a", "b")) {
+            RemotingWireClient.idOf(wire.send(topic, "TAGS:" + tag, "old"));
+        }
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + node.kafkaPort()))) {
+            var first = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1));
+            admin.deleteRecords(first).all().get();
         }
     }
 

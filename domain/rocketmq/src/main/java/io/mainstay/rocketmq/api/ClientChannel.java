@@ -12,6 +12,13 @@ public interface ClientChannel {
     /// Notifies a consumer that its group has other members now.
     default void onMembersChanged(String group) {}
 
+    /// Notes that the client has got an offset before its filter was known, in a group with several filters.
+    default void onUncertainOffset() {}
+
+    default boolean hasUncertainOffsets() {
+        return false;
+    }
+
     /// Sends a request of the remoting protocol, and returns the response. Both are whole frames.
     default CompletableFuture<byte[]> request(byte[] frame) {
         return CompletableFuture.failedFuture(

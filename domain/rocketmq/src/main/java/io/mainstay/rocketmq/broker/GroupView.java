@@ -123,6 +123,23 @@ final class GroupView {
         return GroupOffsetStore.NO_READER;
     }
 
+    /// Returns the lowest of the group's offset and its members' positions.
+    long slowestOffset(String topic, Position position) {
+        return cohorts.stream()
+                .mapToLong(cohort -> position.of(readerOf(cohort.subscriptions, topic)))
+                .reduce(position.offset(), Math::min);
+    }
+
+    /// Whether every member would start at the end of a queue without an offset. The application of a pull consumer may choose any offset.
+    boolean startsAtEnd() {
+        return members.stream()
+                .filter(member -> !member.isBroadcast())
+                .allMatch(
+                        member ->
+                                member.kind() == GroupMember.Kind.PUSH
+                                        && member.consumeFrom().equals("CONSUME_FROM_LAST_OFFSET"));
+    }
+
     private List<Cohort> cohortsOf(String topic) {
         return cohorts.stream().filter(cohort -> cohort.filters.containsKey(topic)).toList();
     }

@@ -15,7 +15,6 @@ import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupOffsetStore.Commit;
 import io.mainstay.topics.api.GroupOffsetStore.Position;
 import io.mainstay.topics.api.GroupSetting;
-import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 
@@ -40,8 +39,6 @@ public final class QueueConsumer {
 
     /// How soon an idle orderly member notices that its lock is due to another cohort.
     private static final long HANDOVER_POLL_MS = 5_000;
-
-    private static final long MAX_NEW_QUEUE_BYTES = 1L << 30;
 
     private final Broker broker;
     private final BrokerSession session;
@@ -70,11 +67,6 @@ public final class QueueConsumer {
         this.channel = channel;
         this.member = member;
         this.former = former;
-    }
-
-    /// Whether a group without an offset starts at 0. RocketMQ does so while the queue's first message is in its page cache. Applications rely on that for new topics and new queues.
-    public static boolean startsAtZero(PartitionOffsets range) {
-        return range.start() == 0 && range.bytes() < MAX_NEW_QUEUE_BYTES;
     }
 
     /// Returns the client as it was before it unregistered, if a commit can be one of its last.
@@ -119,6 +111,9 @@ public final class QueueConsumer {
             forgetFormerProgress(request.topic(), request.queue());
         }
         QueueProgress progress = progress(request.topic(), request.queue());
+        if (hasUncertainOffset(request.topic(), progress)) {
+            return verifyOffset(request, progress);
+        }
         progress.onPull(request.offset(), isPullConsumer());
         if (holdsLock && member != null) {
             if (progress.hasReleasedLock()) {
@@ -159,6 +154,35 @@ public final class QueueConsumer {
                 });
     }
 
+    /// After a reconnect, a client may query an offset before its first heartbeat.
+    private boolean hasUncertainOffset(TopicView topic, QueueProgress progress) {
+        return channel.hasUncertainOffsets()
+                && progress.hasUnknownStart()
+                && subscriptionTo(topic).isPresent();
+    }
+
+    /// Sends the member back to its filter's position if it has started beyond it.
+    private CompletableFuture<PullResult> verifyOffset(
+            PullRequest request, QueueProgress progress) {
+        int reader = view.readerOf(member, nameOf(request.topic()));
+        return position(request.topic(), request.queue())
+                .thenCompose(
+                        position -> {
+                            long own = position.byReader().getOrDefault(reader, Long.MAX_VALUE);
+                            if (own < request.offset()) {
+                                progress.onSentBack(request.offset());
+                                return emptyResult(request, PullResult.Status.OUT_OF_RANGE, own);
+                            }
+                            progress.onPull(request.offset(), isPullConsumer());
+                            return emptyResult(request, PullResult.Status.NO_MATCH);
+                        });
+    }
+
+    private boolean ignoresCommit(TopicView topic, int queue, long offset) {
+        QueueProgress progress = progress(topic, queue);
+        return progress.isStale(offset) || hasUncertainOffset(topic, progress);
+    }
+
     private QueueProgress progress(TopicView topic, int queue) {
         MessageReader.checkQueue(topic, queue);
         return member != null && formerProgress(topic, queue) instanceof QueueProgress kept
@@ -190,13 +214,18 @@ public final class QueueConsumer {
     /// Leaves the client at its offset. Deferred, because the client may repeat the pull at once.
     private CompletableFuture<PullResult> emptyResult(
             PullRequest request, PullResult.Status status) {
+        return emptyResult(request, status, request.offset());
+    }
+
+    private CompletableFuture<PullResult> emptyResult(
+            PullRequest request, PullResult.Status status, long nextOffset) {
         return session.range(request.topic(), request.queue())
                 .thenApplyAsync(
                         range ->
                                 new PullResult(
                                         status,
                                         List.of(),
-                                        request.offset(),
+                                        nextOffset,
                                         range.start(),
                                         range.stableEnd()),
                         broker.scheduler::defer);
@@ -322,9 +351,13 @@ public final class QueueConsumer {
         return retainedPosition(topic, queue)
                 .thenApplyAsync(
                         position -> {
+                            if (member == null && !position.byReader().isEmpty()) {
+                                channel.onUncertainOffset();
+                            }
+                            // On the VIP port, a member's requests come without a heartbeat.
                             long offset =
                                     own == null
-                                            ? position.offset()
+                                            ? view.slowestOffset(nameOf(topic), position)
                                             : trackCatchUp(topic, position, progress, reader)
                                                     .firstOffsetFor(own.parse());
                             progress.onQuery(offset);
@@ -343,18 +376,21 @@ public final class QueueConsumer {
     /// any commit, and the other filters would then move the group past their messages.
     private CompletableFuture<Position> retainPosition(
             TopicView topic, int queue, Position position) {
-        int reader = view.readerOf(member, nameOf(topic));
-        if (position.byReader().containsKey(reader) || !needsOwnPosition(nameOf(topic))) {
+        if (member == null
+                || subscriptionTo(topic).isEmpty()
+                || position.byReader().containsKey(view.readerOf(member, nameOf(topic)))) {
             return completedFuture(position);
         }
-        // In other queues without an offset, the client chooses where it starts.
         CompletableFuture<Boolean> isStartKnown =
                 position.offset() == GroupOffsetStore.NONE
-                        ? session.range(topic, queue).thenApply(QueueConsumer::startsAtZero)
+                        ? new GroupStart(broker, key, view).determine(member, topic, queue)
                         : completedFuture(true);
         return isStartKnown
                 .thenComposeAsync(
-                        isKnown -> isKnown ? addPositions(topic, queue) : completedFuture(""),
+                        isKnown ->
+                                isKnown && needsOwnPosition(nameOf(topic))
+                                        ? addPositions(topic, queue)
+                                        : completedFuture(""),
                         broker.scheduler)
                 .thenApply(
                         error -> {
@@ -393,7 +429,7 @@ public final class QueueConsumer {
         if (!isExplicit && formerMemberAt(topic, queue, offset) instanceof QueueConsumer earlier) {
             return earlier.commit(topic, queue, offset, false);
         }
-        if (progress(topic, queue).isStale(offset)) {
+        if (ignoresCommit(topic, queue, offset)) {
             return CompletableFuture.allOf();
         }
         Commit commit = commitOf(topic, queue, offset);
@@ -421,7 +457,7 @@ public final class QueueConsumer {
     public void commitLater(TopicView topic, int queue, long offset) {
         if (formerMemberAt(topic, queue, offset) instanceof QueueConsumer earlier) {
             earlier.commitLater(topic, queue, offset);
-        } else if (!progress(topic, queue).isStale(offset)
+        } else if (!ignoresCommit(topic, queue, offset)
                 && commitOf(topic, queue, offset) instanceof Commit commit) {
             broker.offsets.add(key, commit, storedFilter(topic));
         }
@@ -480,7 +516,7 @@ public final class QueueConsumer {
         for (var each : broker.clients().progressOf(key, channel).entrySet()) {
             if (topicOf(each.getKey()) instanceof TopicView topic
                     && !readers.computeIfAbsent(nameOf(topic), this::remainingReaders).isEmpty()) {
-                // Without a position, the others could pass its messages before its last commit.
+                // A client commits nothing until its first pull has returned.
                 int queue = TopicView.indexOf(each.getKey());
                 each.getValue()
                         .uncommittedStart()

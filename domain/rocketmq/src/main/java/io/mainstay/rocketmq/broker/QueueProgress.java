@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// - An orderly member *hands over* its lock once it has committed every message that it received.
 final class QueueProgress {
     /// The estimated heap, with the entry of a map.
-    static final long BYTES = 200;
+    static final long BYTES = 208;
 
     /// A client follows one reset after another, and takes 10 s for each.
     private static final long RESET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -39,6 +39,9 @@ final class QueueProgress {
     private long resetOffset = NONE;
 
     private long resetNanos;
+
+    /// The offset that the member was wrong to start at, and that it may still commit.
+    private long sentBackFrom = NONE;
 
     /// The offset of the latest pull, and the one that the member should pull next.
     private long pullOffset = NONE;
@@ -79,9 +82,14 @@ final class QueueProgress {
         resetNanos = clock.nanoTime();
     }
 
+    synchronized void onSentBack(long from) {
+        sentBackFrom = from;
+    }
+
     /// The member starts over at a committed offset, which may be [GroupOffsetStore#NONE].
     synchronized void onQuery(long offset) {
         resetOffset = NONE;
+        sentBackFrom = NONE;
         pullOffset = NONE;
         nextOffset = Math.max(0, offset);
         deliveredEnd = 0;
@@ -92,12 +100,12 @@ final class QueueProgress {
         replayEnd = 0;
     }
 
-    /// Whether a commit would undo a reset.
+    /// Whether a commit would undo a reset, or skip the messages that the member was sent back to.
     synchronized boolean isStale(long offset) {
         if (offset == resetOffset || clock.nanoTime() - resetNanos > RESET_NANOS) {
             resetOffset = NONE;
         }
-        return resetOffset != NONE;
+        return resetOffset != NONE || nextOffset < Math.min(offset, sentBackFrom);
     }
 
     /// Returns whether the offset is below the member's previous one.
@@ -108,16 +116,19 @@ final class QueueProgress {
         return isRewind;
     }
 
-    /// Returns the offset that the member chose in a queue without one, until its first commit.
+    /// Returns the offset that the member chose in a queue without one, until its first commit; 0 before its first pull.
     synchronized OptionalLong uncommittedStart() {
-        return isUncommitted && firstOffset != NONE
-                ? OptionalLong.of(firstOffset)
-                : OptionalLong.empty();
+        return isUncommitted ? OptionalLong.of(Math.max(0, firstOffset)) : OptionalLong.empty();
     }
 
     /// Whether the member has pulled or committed up to an offset.
     synchronized boolean hasReached(long offset) {
         return offset <= Math.max(nextOffset, committed);
+    }
+
+    /// Whether the member has not shown yet where it got its offset from.
+    synchronized boolean hasUnknownStart() {
+        return nextOffset == NONE && !isSeekAnnounced;
     }
 
     synchronized boolean isNextPull(long offset) {

@@ -13,6 +13,9 @@ public interface GroupOffsetStore {
     /// The reader of a commit that moves all positions.
     int NO_READER = 0;
 
+    /// The reader of a commit that only sets a missing offset, from format level 6 on.
+    int START = -2;
+
     /// @return empty once the offsets are durable, otherwise an error message. They may then be stored or not
     default CompletableFuture<String> commit(String group, List<Commit> commits) {
         return commit(group, commits, Map.of());
@@ -38,6 +41,10 @@ public interface GroupOffsetStore {
             List<Integer> coveredReaders) {
         public static Commit of(long partition, long offset) {
             return new Commit(partition, offset, NO_READER, List.of(), List.of());
+        }
+
+        public static Commit ofStart(long partition, long offset) {
+            return new Commit(partition, offset, START, List.of(), List.of());
         }
     }
 

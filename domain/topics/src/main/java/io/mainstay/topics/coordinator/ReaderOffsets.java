@@ -35,7 +35,7 @@ record ReaderOffsets(long offset, String metadata) {
     static final int MAX_ABSENT_READERS = 32;
 
     private static final Pattern MARK =
-            Pattern.compile("[rc](-?\\d{1,10}):(\\d{1,18}):(\\d{1,18});");
+            Pattern.compile("\\G[rc](-?\\d{1,10}):(\\d{1,18}):(\\d{1,18});");
 
     private static final Pattern RANGE =
             Pattern.compile("f(-?\\d{1,10}):(\\d{1,18}):((?:[\\w-]{4})*+(?:[\\w-]{2,3})?);");
@@ -89,6 +89,9 @@ record ReaderOffsets(long offset, String metadata) {
     ReaderOffsets apply(Commit commit, @Nullable String filter, long nowMs) {
         if (commit.reader() == GroupOffsetStore.NO_READER) {
             return resetTo(commit.offset());
+        }
+        if (commit.reader() == GroupOffsetStore.START) {
+            return offset == GroupOffsetStore.NONE ? resetTo(commit.offset()) : this;
         }
         SortedMap<Integer, Mark> marks = marks();
         Position before = position();

@@ -67,8 +67,16 @@ class ReaderOffsetsTest {
 
         assertThat(offsets.apply(Commit.of(0, 20), 9))
                 .isEqualTo(new ReaderOffsets(20, "r-1:20:7;r3:20:7;r5:20:8;f5:20:VEFHIGE;"));
-        assertThat(new ReaderOffsets(10, "of a Kafka client").resetTo(5))
+        assertThat(new ReaderOffsets(10, "server1:2:3;").resetTo(5))
                 .isEqualTo(new ReaderOffsets(5, ""));
+    }
+
+    @Test
+    void startSetsOnlyAMissingOffset() {
+        Commit start = Commit.ofStart(0, 70);
+
+        assertThat(new ReaderOffsets(-1, "").apply(start, 8)).isEqualTo(new ReaderOffsets(70, ""));
+        assertThat(split.apply(start, 8)).isEqualTo(split);
     }
 
     @Test

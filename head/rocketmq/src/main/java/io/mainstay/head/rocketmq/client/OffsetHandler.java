@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mainstay.head.rocketmq.remoting.RemotingCall;
 import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.head.rocketmq.wire.ResponseCode;
-import io.mainstay.rocketmq.broker.QueueConsumer;
+import io.mainstay.rocketmq.broker.GroupStart;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
@@ -64,7 +64,7 @@ final class OffsetHandler {
         return range(call)
                 .thenApply(
                         range ->
-                                acceptsZero && QueueConsumer.startsAtZero(range)
+                                acceptsZero && GroupStart.isZero(range)
                                         ? responseOf(0)
                                         : RemotingCommand.error(
                                                 ResponseCode.QUERY_NOT_FOUND,

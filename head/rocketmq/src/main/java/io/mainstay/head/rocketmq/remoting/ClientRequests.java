@@ -27,10 +27,21 @@ final class ClientRequests implements ClientChannel {
     private final Channel channel;
     private final AtomicInteger nextOpaque = new AtomicInteger();
     private final Map<Integer, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
+    private volatile boolean hasUncertainOffsets;
 
     ClientRequests(RemotingConnection connection, Channel channel) {
         this.connection = connection;
         this.channel = channel;
+    }
+
+    @Override
+    public void onUncertainOffset() {
+        hasUncertainOffsets = true;
+    }
+
+    @Override
+    public boolean hasUncertainOffsets() {
+        return hasUncertainOffsets;
     }
 
     @Override
