@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,9 +32,9 @@ import java.util.Map;
 /// Tests the positions of a consumer group whose members subscribe differently.
 @Timeout(180)
 class FilterPositionsTest {
-    private static final int RETRY_IMMEDIATELY = 20;
     private static final int OFFSET_MOVED = 21;
     private static final int QUERY_NOT_FOUND = 22;
+    private static final int VIP_PORT = ReservedPorts.reserve();
 
     @AutoClose private static EmbeddedNode node;
 
@@ -40,7 +42,7 @@ class FilterPositionsTest {
 
     @BeforeAll
     static void start(@TempDir Path home) {
-        node = EmbeddedNode.start(home);
+        node = EmbeddedNode.start(home, "rocketmq-vip.port=" + VIP_PORT);
     }
 
     @BeforeEach
@@ -72,34 +74,135 @@ class FilterPositionsTest {
         }
     }
 
-    @Test
-    void queryBeforeTheHeartbeatDoesNotSkipTheMessagesOfAnAbsentFilter() throws Exception {
-        String queue = queueFields("back", "back");
-        RemotingWireClient.idOf(wire.send("back", "TAGS:a", "waiting"));
+    @ParameterizedTest
+    @ValueSource(strings = {"same", "other", "vip"})
+    void queryWithoutAHeartbeatDoesNotSkipTheMessagesOfAnAbsentFilter(String connection)
+            throws Exception {
+        String name = "back-" + connection;
+        String queue = queueFields(name, name);
+        passAbsentFilter(name, 1);
         try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a");
-                var vip = new RemotingWireClient(node.rocketMqAddress())) {
-            a.heartbeat("a", "back", "back");
-            wire.withTags("b").heartbeat("b", "back", "back");
-            a.succeed(15, queue);
-            a.succeed(35, "clientID=a&consumerGroup=back");
-            wire.succeed(35, "clientID=b&consumerGroup=back");
-            wire.heartbeat("b", "back", "back");
-            wire.succeed(15, queue + "&commitOffset=1");
+                var other =
+                        connection.equals("vip")
+                                ? vipClient()
+                                : new RemotingWireClient(node.rocketMqAddress())) {
+            assertThat(offsetOf(connection.equals("same") ? a : other, queue)).isEqualTo(1);
+            a.heartbeat("a", name, name);
+            assertThat(a.call(15, queue + "&commitOffset=1").getRemark())
+                    .contains("may skip messages");
+            assertSentBack(a, queue + "&sysFlag=1&queueOffset=1&commitOffset=1");
+            commitPeriodically(a, queue, 1);
 
-            assertThat(a.call(14, queue).getExtFields()).containsEntry("offset", "1");
-            a.heartbeat("a", "back", "back");
+            assertThat(offsetOf(other, queue)).isZero();
+            assertThat(pullBodies(a, queue)).isEqualTo("a");
             a.succeed(15, queue + "&commitOffset=1");
-            var moved = a.call(11, queue + "&sysFlag=1&queueOffset=1&commitOffset=1");
-            assertThat(moved.getCode()).isEqualTo(OFFSET_MOVED);
-            assertThat(moved.getExtFields()).containsEntry("nextBeginOffset", "0");
-            a.succeed(15, queue + "&commitOffset=1");
-
-            assertThat(vip.call(14, queue).getExtFields()).containsEntry("offset", "0");
-            assertThat(a.call(11, queue + "&sysFlag=0").getCode()).isEqualTo(RETRY_IMMEDIATELY);
-            assertThat(pullBodies(a, queue)).isEqualTo("waiting");
-            a.succeed(15, queue + "&commitOffset=1");
-            assertThat(a.call(14, queue).getExtFields()).containsEntry("offset", "1");
+            assertThat(offsetOf(a, queue)).isEqualTo(1);
         }
+    }
+
+    @Test
+    void pullConsumerThatWasSentBackDoesNotCommitItsOldOffset() throws Exception {
+        String queue = queueFields("lite", "lite");
+        passAbsentFilter("lite", 2);
+        try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a");
+                var tool = new RemotingWireClient(node.rocketMqAddress())) {
+            assertThat(offsetOf(a, queue)).isEqualTo(2);
+            a.asPullConsumer().heartbeat("a", "lite", "lite");
+            assertSentBack(a, queue + "&queueOffset=2");
+            assertThat(pullBodies(a, queue)).isEqualTo("aa");
+            // The application has not polled the prefetched messages yet.
+            commitPeriodically(a, queue, 2);
+            assertThat(offsetOf(tool, queue)).isZero();
+
+            RemotingWireClient.idOf(wire.send("lite", "TAGS:a", "new"));
+            assertThat(pullBodies(a, queue + "&queueOffset=2")).isEqualTo("new");
+            a.succeed(15, queue + "&commitOffset=3");
+            assertThat(offsetOf(a, queue)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void memberThatReconnectsWithoutAQueryContinuesAtItsOffset() throws Exception {
+        String queue = queueFields("resumed", "resumed");
+        passAbsentFilter("resumed", 1);
+        wire.succeed(35, "clientID=b&consumerGroup=resumed");
+        RemotingWireClient.idOf(wire.send("resumed", "TAGS:b", "consumed"));
+        RemotingWireClient.idOf(wire.send("resumed", "TAGS:b", "next"));
+        try (var b = new RemotingWireClient(node.rocketMqAddress()).withTags("b")) {
+            commitPeriodically(b, queue, 2);
+            b.heartbeat("b", "resumed", "resumed");
+
+            assertThat(pullBodies(b, queue + "&queueOffset=2")).isEqualTo("next");
+        }
+    }
+
+    @Test
+    void runningMemberThatChangesItsFilterGoesBackToThatFiltersPosition() throws Exception {
+        String queue = queueFields("switched", "switched");
+        passAbsentFilter("switched", 1);
+
+        wire.withTags("a").heartbeat("b", "switched", "switched");
+
+        assertSentBack(wire, queue + "&sysFlag=1&queueOffset=1&commitOffset=1");
+        assertThat(offsetOf(wire, queue)).isZero();
+    }
+
+    @Test
+    void commitAtTheVipPortCountsForTheMemberThatHasPulledTheMessages() throws Exception {
+        String queue = queueFields("vip", "vip");
+        passAbsentFilter("vip", 1);
+        wire.succeed(35, "clientID=b&consumerGroup=vip");
+        try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a");
+                var vip = vipClient()) {
+            a.asPullConsumer().heartbeat("a", "vip", "vip");
+            commitPeriodically(vip, queue, 1);
+            assertThat(offsetOf(vip, queue)).isZero();
+
+            assertThat(pullBodies(a, queue)).isEqualTo("a");
+            commitPeriodically(vip, queue, 1);
+            assertThat(offsetOf(vip, queue)).isEqualTo(1);
+        }
+    }
+
+    /// Leaves messages with the tag `a` at offset 0. `wire` is then the only member, with the tag `b`, and has committed them.
+    private void passAbsentFilter(String name, int messages) throws Exception {
+        String queue = queueFields(name, name);
+        for (int i = 0; i < messages; i++) {
+            RemotingWireClient.idOf(wire.send(name, "TAGS:a", "a"));
+        }
+        try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a")) {
+            a.heartbeat("a", name, name);
+            wire.withTags("b").heartbeat("b", name, name);
+            a.succeed(15, queue);
+            a.succeed(35, "clientID=a&consumerGroup=" + name);
+        }
+        // The node forgets a group without members, so only a stored position remains.
+        wire.succeed(35, "clientID=b&consumerGroup=" + name);
+        wire.heartbeat("b", name, name);
+        wire.succeed(15, queue + "&commitOffset=" + messages);
+    }
+
+    private static RemotingWireClient vipClient() throws IOException {
+        return new RemotingWireClient("127.0.0.1:" + VIP_PORT);
+    }
+
+    private static long offsetOf(RemotingWireClient client, String queue) throws Exception {
+        return Long.parseLong(client.call(14, queue).getExtFields().get("offset"));
+    }
+
+    /// Returns once the node has handled the commit.
+    private static void commitPeriodically(RemotingWireClient client, String queue, long offset)
+            throws Exception {
+        RemotingCommand commit = client.request(15, queue + "&commitOffset=" + offset, new byte[0]);
+        commit.markOnewayRPC();
+        client.write(commit);
+        client.call(38, queue);
+    }
+
+    private static void assertSentBack(RemotingWireClient member, String fields) throws Exception {
+        RemotingCommand moved = member.call(11, fields);
+        assertThat(moved.getCode()).isEqualTo(OFFSET_MOVED);
+        assertThat(moved.getExtFields()).containsEntry("nextBeginOffset", "0");
     }
 
     @ParameterizedTest

@@ -12,10 +12,8 @@ public interface ClientChannel {
     /// Notifies a consumer that its group has other members now.
     default void onMembersChanged(String group) {}
 
-    /// Notes that the client has got an offset before its filter was known, in a group with several filters.
-    default void onUncertainOffset() {}
-
-    default boolean hasUncertainOffsets() {
+    /// Whether the client has connected to the VIP port, to which it sends no heartbeats.
+    default boolean isVip() {
         return false;
     }
 

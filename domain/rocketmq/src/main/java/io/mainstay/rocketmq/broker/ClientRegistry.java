@@ -354,6 +354,24 @@ public final class ClientRegistry {
                         });
     }
 
+    /// Returns the member at this node that has pulled from a queue last, of those that have reached an offset.
+    synchronized @Nullable Registration latestPuller(GroupKey key, long partition, long offset) {
+        if (!(groups.get(key) instanceof Group group)) {
+            return null;
+        }
+        Registration latest = null;
+        long latestAgeNanos = Long.MAX_VALUE;
+        for (var each : group.progress.entrySet()) {
+            if (each.getValue().get(partition) instanceof QueueProgress progress
+                    && progress.hasReached(offset)
+                    && progress.pullAgeNanos() < latestAgeNanos) {
+                latest = group.members.get(each.getKey());
+                latestAgeNanos = progress.pullAgeNanos();
+            }
+        }
+        return latest;
+    }
+
     /// Notes that one of a client's pull consumers is about to seek in a queue.
     synchronized void onSeekAnnounced(ClientChannel channel, long partition) {
         if (clients.get(channel) instanceof Client client) {

@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 /// - A pull consumer *seeks* by pulling a lower offset, and then replays all messages of its filter.
 /// - Its first pull without a query may be a seek, or may *resume* after a failover. Unless it has
 ///   announced a seek, it replays only its own share, as the member that has the queue in RocketMQ.
+/// - A member that has not queried here has an *unchecked start*, as has one that changes its filter.
+///   If its offset may be that of another filter, it is *sent back* to the position of its own.
 /// - An orderly member *hands over* its lock once it has committed every message that it received.
 final class QueueProgress {
     /// The estimated heap, with the entry of a map.
-    static final long BYTES = 208;
+    static final long BYTES = 224;
 
     /// A client follows one reset after another, and takes 10 s for each.
     private static final long RESET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -39,6 +41,12 @@ final class QueueProgress {
     private long resetOffset = NONE;
 
     private long resetNanos;
+
+    /// The reader whose position the member is known to have started from.
+    private int checkedReader = GroupOffsetStore.NO_READER;
+
+    /// The position of the member's reader, while the member may commit the offset of another one.
+    private long ownStart = NONE;
 
     /// The offset that the member was wrong to start at, and that it may still commit.
     private long sentBackFrom = NONE;
@@ -82,14 +90,34 @@ final class QueueProgress {
         resetNanos = clock.nanoTime();
     }
 
-    synchronized void onSentBack(long from) {
-        sentBackFrom = from;
+    synchronized boolean hasUncheckedStart(int reader) {
+        return reader != GroupOffsetStore.NO_READER && reader != checkedReader && !isSeekAnnounced;
+    }
+
+    synchronized boolean hasOtherReader(int reader) {
+        return checkedReader != GroupOffsetStore.NO_READER && checkedReader != reader;
+    }
+
+    /// @param position that of the reader if the member may have started beyond it, otherwise [GroupOffsetStore#NONE]
+    synchronized void onStartChecked(int reader, long position) {
+        if (hasUncheckedStart(reader)) {
+            ownStart = position;
+            if (position == NONE) {
+                trustStart(reader);
+            }
+        }
+    }
+
+    private void trustStart(int reader) {
+        checkedReader = reader;
+        ownStart = NONE;
+        sentBackFrom = NONE;
     }
 
     /// The member starts over at a committed offset, which may be [GroupOffsetStore#NONE].
-    synchronized void onQuery(long offset) {
+    synchronized void onQuery(int reader, long offset) {
+        trustStart(reader);
         resetOffset = NONE;
-        sentBackFrom = NONE;
         pullOffset = NONE;
         nextOffset = Math.max(0, offset);
         deliveredEnd = 0;
@@ -100,12 +128,28 @@ final class QueueProgress {
         replayEnd = 0;
     }
 
-    /// Whether a commit would undo a reset, or skip the messages that the member was sent back to.
+    /// Whether a commit would undo a reset.
     synchronized boolean isStale(long offset) {
         if (offset == resetOffset || clock.nanoTime() - resetNanos > RESET_NANOS) {
             resetOffset = NONE;
         }
-        return resetOffset != NONE || nextOffset < Math.min(offset, sentBackFrom);
+        return resetOffset != NONE;
+    }
+
+    /// Whether a commit may still be the offset of another reader. A pull consumer that was sent back
+    /// commits its old offset until the application has taken the earlier messages.
+    synchronized boolean maySkipMessages(int reader, long offset) {
+        if (ownStart == NONE) {
+            return hasUncheckedStart(reader);
+        }
+        if (offset <= ownStart) {
+            return false;
+        }
+        if (hasUncheckedStart(reader) || offset <= sentBackFrom || offset > nextOffset) {
+            return true;
+        }
+        trustStart(reader);
+        return false;
     }
 
     /// Returns whether the offset is below the member's previous one.
@@ -126,9 +170,8 @@ final class QueueProgress {
         return offset <= Math.max(nextOffset, committed);
     }
 
-    /// Whether the member has not shown yet where it got its offset from.
-    synchronized boolean hasUnknownStart() {
-        return nextOffset == NONE && !isSeekAnnounced;
+    synchronized long pullAgeNanos() {
+        return pullOffset == NONE ? Long.MAX_VALUE : clock.nanoTime() - pullNanos;
     }
 
     synchronized boolean isNextPull(long offset) {
@@ -137,14 +180,28 @@ final class QueueProgress {
 
     synchronized void onSeekAnnounced() {
         isSeekAnnounced = true;
+        trustStart(checkedReader);
     }
 
     synchronized boolean isResuming() {
         return isResuming;
     }
 
+    /// Returns the offset that the member must go back to instead, if any.
+    ///
     /// @param maySeek whether the application chooses the offsets
-    synchronized void onPull(long offset, boolean maySeek) {
+    synchronized OptionalLong onPull(int reader, long offset, boolean maySeek) {
+        if (hasUncheckedStart(reader) && ownStart != NONE) {
+            if (offset > ownStart) {
+                sentBackFrom = Math.max(sentBackFrom, offset);
+                return OptionalLong.of(ownStart);
+            }
+            checkedReader = reader;
+            if (!maySeek) {
+                // A push consumer drops the queue, and with it the old offset.
+                trustStart(reader);
+            }
+        }
         if (maySeek && (nextOffset == NONE || offset < nextOffset)) {
             isSeeking = true;
             isResuming =
@@ -161,6 +218,7 @@ final class QueueProgress {
         pullOffset = offset;
         pullNanos = clock.nanoTime();
         nextOffset = offset;
+        return OptionalLong.empty();
     }
 
     synchronized void onPulled(long offset, PullResult result) {

@@ -125,7 +125,7 @@ class GroupViewTest {
                                 false,
                                 seed % 4 < 2,
                                 new PullResult(PullResult.Status.FOUND, read, to, 0, 60),
-                                new Position(0, positions, Map.of()));
+                                new Position(0, -1, positions, Map.of()));
                 assertThat(share.messages())
                         .allMatch(each -> filter.matches(each.message()::property));
                 share.messages().forEach(each -> delivered.add(each.offset()));

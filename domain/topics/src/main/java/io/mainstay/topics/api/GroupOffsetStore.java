@@ -16,6 +16,9 @@ public interface GroupOffsetStore {
     /// The reader of a commit that only sets a missing offset, from format level 6 on.
     int START = -2;
 
+    /// The reader of a commit that only raises [Position#queried], from format level 6 on.
+    int QUERY = -4;
+
     /// @return empty once the offsets are durable, otherwise an error message. They may then be stored or not
     default CompletableFuture<String> commit(String group, List<Commit> commits) {
         return commit(group, commits, Map.of());
@@ -46,6 +49,10 @@ public interface GroupOffsetStore {
         public static Commit ofStart(long partition, long offset) {
             return new Commit(partition, offset, START, List.of(), List.of());
         }
+
+        public static Commit ofQuery(long partition, long offset) {
+            return new Commit(partition, offset, QUERY, List.of(QUERY), List.of());
+        }
     }
 
     /// The offsets in which the group has consumed every message that a reader's filter matches.
@@ -59,8 +66,12 @@ public interface GroupOffsetStore {
     }
 
     /// @param offset the group's offset, or [#NONE]
+    /// @param queried the highest offset that a client of an unknown reader has got, while a position is below it; otherwise [#NONE]
     record Position(
-            long offset, Map<Integer, Long> byReader, Map<Integer, ConsumedRange> consumed) {
+            long offset,
+            long queried,
+            Map<Integer, Long> byReader,
+            Map<Integer, ConsumedRange> consumed) {
         public long of(int reader) {
             return byReader.getOrDefault(reader, offset);
         }

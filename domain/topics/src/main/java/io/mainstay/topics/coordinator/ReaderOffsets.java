@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /// A committed offset, with the positions of the group's readers in its metadata: `r<reader>:<offset>:<last active, Unix ms>;` for each, with `c` instead of `r` if it is covered. A Kafka client replaces the metadata, and so all positions.
 ///
-/// From format level 6 on, `f<reader>:<first offset>:<filter, Base64>;` follows for as many readers as fit.
+/// From format level 6 on, `q<offset>;` follows for [Position#queried], and `f<reader>:<first offset>:<filter, Base64>;` for as many readers as fit.
 @Encoded
 record ReaderOffsets(long offset, String metadata) {
     /// How long an absent reader keeps its position: the default retention of its messages.
@@ -36,6 +36,8 @@ record ReaderOffsets(long offset, String metadata) {
 
     private static final Pattern MARK =
             Pattern.compile("\\G[rc](-?\\d{1,10}):(\\d{1,18}):(\\d{1,18});");
+
+    private static final Pattern QUERIED = Pattern.compile(";q(\\d{1,18});");
 
     private static final Pattern RANGE =
             Pattern.compile("f(-?\\d{1,10}):(\\d{1,18}):((?:[\\w-]{4})*+(?:[\\w-]{2,3})?);");
@@ -77,7 +79,12 @@ record ReaderOffsets(long offset, String metadata) {
                             byReader.getOrDefault(reader, 0L),
                             new String(Base64.getUrlDecoder().decode(found.group(3)), UTF_8)));
         }
-        return new Position(offset, byReader, consumed);
+        Matcher queried = QUERIED.matcher(metadata);
+        return new Position(
+                offset,
+                queried.find() ? Long.parseLong(queried.group(1)) : GroupOffsetStore.NONE,
+                byReader,
+                consumed);
     }
 
     /// Applies the commit of a client that is no member, or one below format level 6.
@@ -95,6 +102,12 @@ record ReaderOffsets(long offset, String metadata) {
         }
         SortedMap<Integer, Mark> marks = marks();
         Position before = position();
+        if (commit.reader() == GroupOffsetStore.QUERY) {
+            long queried = Math.max(before.queried(), commit.offset());
+            return marks.isEmpty()
+                    ? this
+                    : new ReaderOffsets(offset, metadataOf(marks, queried, before.consumed()));
+        }
         long previous = before.of(commit.reader());
         if (commit.activeReaders().isEmpty()) {
             // A rewind also applies to the readers that this one has passed.
@@ -131,7 +144,7 @@ record ReaderOffsets(long offset, String metadata) {
                 slowest,
                 marks.keySet().equals(Set.of(commit.reader()))
                         ? ""
-                        : metadataOf(marks, rangesAfter(before, commit, filter)));
+                        : metadataOf(marks, before.queried(), rangesAfter(before, commit, filter)));
     }
 
     /// Moves every reader to an offset. Absent ones keep a position, so that the first to return does not pass their messages.
@@ -140,10 +153,11 @@ record ReaderOffsets(long offset, String metadata) {
         marks.replaceAll((_, mark) -> new Mark(target, mark.activeMs, mark.isCovered));
         Map<Integer, ConsumedRange> ranges = new TreeMap<>(position().consumed());
         ranges.replaceAll((_, range) -> new ConsumedRange(target, target, range.filter()));
-        return new ReaderOffsets(target, metadataOf(marks, ranges));
+        return new ReaderOffsets(target, metadataOf(marks, GroupOffsetStore.NONE, ranges));
     }
 
-    private static String metadataOf(Map<Integer, Mark> marks, Map<Integer, ConsumedRange> ranges) {
+    private static String metadataOf(
+            Map<Integer, Mark> marks, long queried, Map<Integer, ConsumedRange> ranges) {
         StringBuilder text = new StringBuilder();
         marks.forEach(
                 (reader, mark) ->
@@ -155,6 +169,9 @@ record ReaderOffsets(long offset, String metadata) {
                                         + ":"
                                         + mark.activeMs
                                         + ";"));
+        if (marks.values().stream().anyMatch(mark -> mark.offset < queried)) {
+            text.append('q').append(queried).append(';');
+        }
         appendRanges(text, marks, ranges);
         return text.toString();
     }

@@ -80,6 +80,27 @@ class ReaderOffsetsTest {
     }
 
     @Test
+    void highestQueriedOffsetIsKeptWhileAPositionIsBelowIt() {
+        ReaderOffsets queried =
+                split.apply(Commit.ofQuery(0, 40), 8).apply(Commit.ofQuery(0, 30), 8);
+        ReaderOffsets foreign = new ReaderOffsets(10, "server1");
+
+        assertThat(queried).isEqualTo(new ReaderOffsets(10, "r-1:50:7;r3:10:7;q40;"));
+        assertThat(
+                        queried.apply(new Commit(0, 39, B, List.of(), List.of()), 8)
+                                .position()
+                                .queried())
+                .isEqualTo(40);
+        assertThat(
+                        queried.apply(new Commit(0, 40, B, List.of(), List.of()), 8)
+                                .position()
+                                .queried())
+                .isEqualTo(-1);
+        assertThat(queried.resetTo(5).position().queried()).isEqualTo(-1);
+        assertThat(foreign.apply(Commit.ofQuery(0, 40), 8)).isEqualTo(foreign);
+    }
+
+    @Test
     void rangeOfAFilterStartsWhereItCameIntoUse() {
         Commit alone = new Commit(0, 70, 5, List.of(), List.of());
         assertThat(split.apply(alone, "TAG a", 8).metadata())

@@ -49,7 +49,7 @@ final class OffsetHandler {
                                 found.thenCompose(
                                         topic -> {
                                             state.forgetCommit(topic.partitionId(queue(call)));
-                                            return consumer.committed(topic, queue(call));
+                                            return consumer.offset(topic, queue(call)).committed();
                                         }))
                 .thenCompose(
                         offset ->
@@ -80,26 +80,17 @@ final class OffsetHandler {
         // The Go client does not mark its periodic commits as one-way.
         boolean isExplicit = !call.request().isOneWay() && !call.request().language().equals("GO");
         CompletableFuture<TopicView> found = topic(call, KafkaAcl.READ);
-        return call.consumer(group)
+        return call.offset(group, found)
                 .thenCompose(
-                        consumer ->
-                                found.thenCompose(
-                                        topic -> {
-                                            long partition = topic.partitionId(queue(call));
-                                            return state.skipsCommit(partition, offset)
-                                                            && call.request().isOneWay()
-                                                    ? CompletableFuture.allOf()
-                                                    : consumer.commit(
-                                                                    topic,
-                                                                    queue(call),
-                                                                    offset,
-                                                                    isExplicit)
-                                                            .thenRun(
-                                                                    () ->
-                                                                            state.onCommitted(
-                                                                                    partition,
-                                                                                    offset));
-                                        }))
+                        own ->
+                                state.skipsCommit(own.partition(), offset)
+                                                && call.request().isOneWay()
+                                        ? CompletableFuture.allOf()
+                                        : own.commit(offset, isExplicit)
+                                                .thenRun(
+                                                        () ->
+                                                                state.onCommitted(
+                                                                        own.partition(), offset)))
                 .thenApply(_ -> RemotingCommand.success());
     }
 

@@ -12,7 +12,8 @@ import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.MessageFilter;
 import io.mainstay.rocketmq.api.PullRequest;
 import io.mainstay.rocketmq.api.PullResult;
-import io.mainstay.rocketmq.broker.QueueConsumer;
+import io.mainstay.rocketmq.broker.ConsumerOffset;
+import io.mainstay.rocketmq.broker.ConsumerPull;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicView;
 
@@ -45,11 +46,7 @@ final class PullHandler {
                             ResponseCode.SUBSCRIPTION_NOT_LATEST,
                             "The consumer's filter arrives with its next heartbeat"));
         }
-        return call.consumer(group)
-                .thenCompose(
-                        consumer ->
-                                found.thenCompose(
-                                        topic -> pull(call, consumer, state, topic, filter)));
+        return call.offset(group, found).thenCompose(own -> pull(call, own, state, filter));
     }
 
     /// A push consumer sends its filter only in heartbeats. Clients check tags again, so they can do without a tag filter. Returns `null` if another filter is not known.
@@ -68,11 +65,8 @@ final class PullHandler {
     }
 
     private static CompletableFuture<RemotingCommand> pull(
-            RemotingCall call,
-            QueueConsumer consumer,
-            ConsumerState state,
-            TopicView topic,
-            MessageFilter filter) {
+            RemotingCall call, ConsumerOffset own, ConsumerState state, MessageFilter filter) {
+        TopicView topic = own.topic();
         RemotingCommand request = call.request();
         RemotingConnection connection = call.connection();
         int flags = request.integer("sysFlag");
@@ -80,7 +74,7 @@ final class PullHandler {
         long offset = request.number("queueOffset");
         long commit = (flags & HAS_COMMIT) == 0 ? -1 : request.number("commitOffset");
         if (commit >= 0 && !state.skipsCommit(topic.partitionId(queue), commit)) {
-            consumer.commitLater(topic, queue, commit);
+            own.commitLater(commit);
         }
         PullRequest pull =
                 new PullRequest(
@@ -93,11 +87,8 @@ final class PullHandler {
                         request.integer("maxMsgBytes", Integer.MAX_VALUE),
                         filter,
                         (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis"));
-        return consumer.pull(
-                        pull,
-                        state.isOrderly,
-                        connection.reads().throttleUntil(call.responded()),
-                        connection::cancelOnClose)
+        return new ConsumerPull(own, pull, state.isOrderly)
+                .run(connection.reads().throttleUntil(call.responded()), connection::cancelOnClose)
                 .exceptionallyCompose(
                         failure ->
                                 failure.getCause() instanceof CancellationException

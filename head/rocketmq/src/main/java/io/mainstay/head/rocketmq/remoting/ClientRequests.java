@@ -27,21 +27,17 @@ final class ClientRequests implements ClientChannel {
     private final Channel channel;
     private final AtomicInteger nextOpaque = new AtomicInteger();
     private final Map<Integer, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
-    private volatile boolean hasUncertainOffsets;
+    private final boolean isVip;
 
-    ClientRequests(RemotingConnection connection, Channel channel) {
+    ClientRequests(RemotingConnection connection, Channel channel, boolean isVip) {
         this.connection = connection;
         this.channel = channel;
+        this.isVip = isVip;
     }
 
     @Override
-    public void onUncertainOffset() {
-        hasUncertainOffsets = true;
-    }
-
-    @Override
-    public boolean hasUncertainOffsets() {
-        return hasUncertainOffsets;
+    public boolean isVip() {
+        return isVip;
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class RemotingConnection {
     private int pauses;
     private boolean isFlushScheduled;
 
-    RemotingConnection(RemotingServices services, Channel channel) {
+    RemotingConnection(RemotingServices services, Channel channel, boolean isVip) {
         this.services = services;
         this.channel = channel;
         remote = (InetSocketAddress) channel.remoteAddress();
@@ -74,7 +74,7 @@ public final class RemotingConnection {
         traffic = TcpServer.trafficOf(channel);
         login = new RemotingLogin(services, channel);
         reads = new ConnectionReads(channel, services.responses());
-        client = new ClientRequests(this, channel);
+        client = new ClientRequests(this, channel, isVip);
         budget = new RequestBudget(services.memory(), () -> reads.execute(this::readFrames));
         traffic.countMemory(budget::heldBytes);
     }

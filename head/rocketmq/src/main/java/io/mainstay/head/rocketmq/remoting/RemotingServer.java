@@ -59,14 +59,14 @@ public final class RemotingServer implements Head {
                         context.platform().memory(),
                         server.responses(),
                         new Semaphore(RemotingLogin.MAX_LARGE_REQUESTS));
-        Supplier<RemotingSocket> sockets = () -> new RemotingSocket(services);
+        Supplier<RemotingSocket> sockets = () -> new RemotingSocket(services, false);
         try {
             endpoints.add(
                     routeTable.onListening(
                             server.listen(TcpPort.of(context, BROKER, PROTOCOL), sockets)));
             endpoints.addFirst(server.listen(TcpPort.of(context, NAME_SERVER, PROTOCOL), sockets));
             if (hasVipPort(context.settings())) {
-                listenOnVipPort(context, sockets);
+                listenOnVipPort(context, () -> new RemotingSocket(services, true));
             }
         } catch (IOException e) {
             server.close();

@@ -19,11 +19,13 @@ final class RemotingSocket extends ChannelInboundHandlerAdapter implements TcpCo
     private static final Logger LOG = LoggerFactory.getLogger(RemotingSocket.class);
 
     private final RemotingServices services;
+    private final boolean isVip;
     private @Nullable Channel channel;
     private @Nullable RemotingConnection connection;
 
-    RemotingSocket(RemotingServices services) {
+    RemotingSocket(RemotingServices services, boolean isVip) {
         this.services = services;
+        this.isVip = isVip;
     }
 
     @Override
@@ -51,7 +53,7 @@ final class RemotingSocket extends ChannelInboundHandlerAdapter implements TcpCo
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         if (connection == null) {
-            connection = new RemotingConnection(services, context.channel());
+            connection = new RemotingConnection(services, context.channel(), isVip);
         }
         connection.onBytes((ByteBuf) bytes);
     }

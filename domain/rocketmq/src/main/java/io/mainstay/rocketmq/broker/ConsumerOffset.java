@@ -1,0 +1,278 @@
+package io.mainstay.rocketmq.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.GroupOffsetStore.Commit;
+import io.mainstay.topics.api.GroupOffsetStore.Position;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// The offset of a [QueueConsumer] in one queue: its queries and commits. Valid for one request.
+public final class ConsumerOffset {
+    /// The reader of a client without a subscription, whose commits never advance the members' positions. Their readers are odd.
+    private static final int OUTSIDER = 2;
+
+    final QueueConsumer consumer;
+    final QueueProgress progress;
+    private final TopicView topic;
+    private final int queue;
+    private final Broker broker;
+    private final GroupKey key;
+    private final GroupView view;
+
+    /// The topic as the client names it.
+    private final String name;
+
+    private final int reader;
+
+    ConsumerOffset(QueueConsumer consumer, TopicView topic, int queue, QueueProgress progress) {
+        this.consumer = consumer;
+        this.topic = topic;
+        this.queue = queue;
+        this.progress = progress;
+        broker = consumer.broker;
+        key = consumer.key;
+        view = consumer.view;
+        name = QueueConsumer.nameOf(topic);
+        reader = view.readerOf(consumer.member, name);
+    }
+
+    public TopicView topic() {
+        return topic;
+    }
+
+    public long partition() {
+        return topic.partitionId(queue);
+    }
+
+    int reader() {
+        return reader;
+    }
+
+    /// Returns the committed offset, or [GroupOffsetStore#NONE].
+    public CompletableFuture<Long> committed() {
+        GroupMember.Subscription own = consumer.subscriptionTo(name).orElse(null);
+        consumer.forgetFormerProgress(topic, queue);
+        return retainedPosition()
+                .thenComposeAsync(
+                        position ->
+                                own == null
+                                        ? offsetForAnyFilter(position)
+                                        : completedFuture(
+                                                trackCatchUp(position).firstOffsetFor(own.parse())),
+                        broker.scheduler)
+                .thenApply(
+                        offset -> {
+                            progress.onQuery(reader, offset);
+                            return offset;
+                        });
+    }
+
+    /// The client may be a member that has reconnected or uses the VIP port. If the offset is beyond a
+    /// filter's position, it is stored first, for [#checkStart] at any node.
+    private CompletableFuture<Long> offsetForAnyFilter(Position position) {
+        long offset = view.slowestOffset(name, position);
+        if (offset <= position.queried()
+                || position.byReader().values().stream().allMatch(each -> each >= offset)
+                || !broker.supports(FormatLevel.V0_4)) {
+            return completedFuture(offset);
+        }
+        return broker.offsets
+                .commit(key, Commit.ofQuery(partition(), offset), null)
+                .thenApply(error -> unlessFailed(error, offset));
+    }
+
+    private static <T> T unlessFailed(String error, T result) {
+        if (!error.isEmpty()) {
+            throw BrokerException.unavailable(error);
+        }
+        return result;
+    }
+
+    /// Must precede a pull or a commit. A member may have an offset beyond the position of its filter
+    /// if it has queried without a heartbeat, or has changed its filter since.
+    public CompletableFuture<ConsumerOffset> checkStart() {
+        if (!progress.hasUncheckedStart(reader)
+                || !(consumer.subscriptionTo(name).orElse(null)
+                        instanceof GroupMember.Subscription own)) {
+            return completedFuture(this);
+        }
+        return position()
+                .thenApplyAsync(
+                        position -> {
+                            long start = rangesAhead(position).firstOffsetFor(own.parse());
+                            long queried =
+                                    broker.supports(FormatLevel.V0_4)
+                                            ? position.queried()
+                                            : position.offset();
+                            boolean isUncertain =
+                                    position.byReader().containsKey(reader)
+                                            && (start < queried || progress.hasOtherReader(reader));
+                            progress.onStartChecked(
+                                    reader, isUncertain ? start : GroupOffsetStore.NONE);
+                            return this;
+                        },
+                        broker.scheduler);
+    }
+
+    CompletableFuture<Position> position() {
+        return consumer.flushOffsets()
+                .thenCompose(
+                        _ ->
+                                consumer.session
+                                        .namespace()
+                                        .groupOffsets()
+                                        .fetch(key.name(), partition()))
+                .exceptionallyCompose(
+                        _ ->
+                                CompletableFuture.failedFuture(
+                                        BrokerException.unavailable(
+                                                ConsumerGroupAdmin.UNAVAILABLE)));
+    }
+
+    ConsumedRanges trackCatchUp(Position position) {
+        if (!position.byReader().isEmpty()) {
+            consumer.subscriptionTo(name).ifPresent(own -> retainFilters(Map.of(reader, own)));
+        }
+        ConsumedRanges ahead = rangesAhead(position);
+        progress.setCatchingUp(reader, !ahead.isEmpty());
+        return ahead;
+    }
+
+    private ConsumedRanges rangesAhead(Position position) {
+        return new ConsumedRanges(
+                position, reader, (other, stored) -> broker.filters.decode(key, other, stored));
+    }
+
+    private void retainFilters(Map<Integer, GroupMember.Subscription> byReader) {
+        if (broker.supports(FormatLevel.V0_4)) {
+            byReader.forEach((reader, each) -> broker.filters.retain(key, reader, each));
+        }
+    }
+
+    private @Nullable String storedFilter() {
+        return broker.supports(FormatLevel.V0_4)
+                ? consumer.subscriptionTo(name)
+                        .map(own -> broker.filters.encode(key, reader, own))
+                        .orElse(null)
+                : null;
+    }
+
+    CompletableFuture<Position> retainedPosition() {
+        return position().thenComposeAsync(this::retainPosition, broker.scheduler);
+    }
+
+    /// Stores the position of a filter that is new in a shared topic. Its members may leave before
+    /// any commit, and the other filters would then move the group past their messages.
+    private CompletableFuture<Position> retainPosition(Position position) {
+        if (!(consumer.member instanceof GroupMember member)
+                || reader == GroupOffsetStore.NO_READER
+                || position.byReader().containsKey(reader)) {
+            return completedFuture(position);
+        }
+        CompletableFuture<Boolean> isStartKnown =
+                position.offset() == GroupOffsetStore.NONE
+                        ? new GroupStart(broker, key, view).determine(member, topic, queue)
+                        : completedFuture(true);
+        return isStartKnown
+                .thenComposeAsync(
+                        isKnown ->
+                                isKnown && consumer.needsOwnPosition(name)
+                                        ? addPositions()
+                                        : completedFuture(""),
+                        broker.scheduler)
+                .thenApply(error -> unlessFailed(error, position));
+    }
+
+    /// A commit with active readers moves no position back, so offset 0 only adds the missing ones.
+    private CompletableFuture<String> addPositions() {
+        retainFilters(view.subscriptionsTo(name));
+        Commit unchanged =
+                new Commit(
+                        partition(),
+                        0,
+                        reader,
+                        consumer.activeReaders(name),
+                        view.coveredReaders(name));
+        return broker.offsets.commit(key, unchanged, storedFilter());
+    }
+
+    /// Completes when the offset is durable.
+    ///
+    /// @param isExplicit false if it may be a periodic commit. An explicit one from outside the group is a reset, which moves the position of every filter
+    public CompletableFuture<Void> commit(long offset, boolean isExplicit) {
+        if (!isExplicit
+                && consumer.memberAt(topic, queue, offset) instanceof ConsumerOffset sender) {
+            return sender.commit(offset, false);
+        }
+        if (progress.isStale(offset)) {
+            return CompletableFuture.allOf();
+        }
+        if (progress.maySkipMessages(reader, offset)) {
+            throw BrokerException.unavailable(
+                    "Offset %d may skip messages that wait for this filter; query the offset of group '%s' first"
+                            .formatted(offset, key.name()));
+        }
+        Commit commit = commitOf(offset);
+        if (commit == null) {
+            throw BrokerException.unavailable(
+                    "Only members may commit while the members of group '%s' subscribe differently"
+                            .formatted(key.name()));
+        }
+        return broker.offsets
+                .commit(
+                        key,
+                        isExplicit && commit.reader() == OUTSIDER
+                                ? Commit.of(commit.partition(), offset)
+                                : commit,
+                        storedFilter())
+                .thenAccept(
+                        error -> {
+                            if (!error.isEmpty()) {
+                                throw new BrokerException(BrokerException.Reason.UNKNOWN, error);
+                            }
+                        });
+    }
+
+    /// Commits within a second, without a result.
+    public void commitLater(long offset) {
+        if (consumer.memberAt(topic, queue, offset) instanceof ConsumerOffset sender) {
+            sender.commitLater(offset);
+        } else if (!progress.isStale(offset)
+                && !progress.maySkipMessages(reader, offset)
+                && commitOf(offset) instanceof Commit commit) {
+            broker.offsets.add(key, commit, storedFilter());
+        }
+    }
+
+    /// Returns `null` if the commit could skip the messages of another reader.
+    private @Nullable Commit commitOf(long offset) {
+        if (offset < 0) {
+            throw BrokerException.invalid("The offset must not be negative, but is " + offset);
+        }
+        List<Integer> active = consumer.activeReaders(name);
+        retainFilters(view.subscriptionsTo(name));
+        if (progress.onCommit(offset) && consumer.isPullConsumer() && active.contains(reader)) {
+            // The application has moved back, so this member does not just follow another one.
+            active = List.of();
+        }
+        return active.isEmpty() || active.contains(reader)
+                ? new Commit(
+                        partition(),
+                        offset,
+                        reader == GroupOffsetStore.NO_READER ? OUTSIDER : reader,
+                        active,
+                        view.coveredReaders(name))
+                : null;
+    }
+}
