@@ -34,6 +34,7 @@ import java.util.Map;
 class FilterPositionsTest {
     private static final int OFFSET_MOVED = 21;
     private static final int QUERY_NOT_FOUND = 22;
+    private static final int SUBSCRIPTION_NOT_LATEST = 25;
     private static final int VIP_PORT = ReservedPorts.reserve();
 
     @AutoClose private static EmbeddedNode node;
@@ -145,6 +146,47 @@ class FilterPositionsTest {
 
         assertSentBack(wire, queue + "&sysFlag=1&queueOffset=1&commitOffset=1");
         assertThat(offsetOf(wire, queue)).isZero();
+    }
+
+    @Test
+    void waitingPullDoesNotPassTheMessagesOfTheNextFilter() throws Exception {
+        String queue = queueFields("waiting", "waiting");
+        RemotingWireClient.idOf(wire.send("waiting", "TAGS:c", "c"));
+        try (var member = new RemotingWireClient(node.rocketMqAddress()).withTags("a")) {
+            member.heartbeat("member", "waiting", "waiting");
+            member.write(member.request(11, queue + "&sysFlag=2&queueOffset=1", new byte[0]));
+            member.withTags("b").heartbeat("member", "waiting", "waiting");
+            RemotingWireClient.idOf(wire.send("waiting", "TAGS:b", "b"));
+            RemotingWireClient.idOf(wire.send("waiting", "TAGS:a", "a"));
+
+            assertThat(member.nextResponse().getExtFields()).containsEntry("nextBeginOffset", "1");
+            assertThat(member.call(11, queue + "&queueOffset=1&subscription=a").getCode())
+                    .isEqualTo(SUBSCRIPTION_NOT_LATEST);
+            assertThat(pullBodies(member, queue + "&queueOffset=1")).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void onlyAToolMovesAnAbsentFilterForward() throws Exception {
+        String queue = queueFields("forward", "forward");
+        passAbsentFilter("forward", 1);
+        try (var a = new RemotingWireClient(node.rocketMqAddress()).withTags("a");
+                var other = new RemotingWireClient(node.rocketMqAddress());
+                var vip = vipClient()) {
+            wire.call(11, queue + "&sysFlag=0&queueOffset=1");
+            vip.succeed(15, queue + "&commitOffset=1");
+            other.succeed(15, queue + "&commitOffset=1");
+            assertThat(other.call(15, queue + "&commitOffset=2").getRemark())
+                    .contains("would skip messages");
+            a.heartbeat("a", "forward", "forward");
+            assertThat(offsetOf(a, queue)).isZero();
+
+            a.succeed(35, "clientID=a&consumerGroup=forward");
+            other.succeed(208, queue);
+            other.succeed(15, queue + "&commitOffset=1");
+            a.heartbeat("a", "forward", "forward");
+            assertThat(offsetOf(a, queue)).isEqualTo(1);
+        }
     }
 
     @Test
@@ -323,6 +365,7 @@ class FilterPositionsTest {
             assertThat(pullBodies(old, queue + "&queueOffset=" + start)).isEqualTo(bodies);
 
             // An operator rewinds the group.
+            wire.succeed(208, queue);
             wire.call(15, queue + "&commitOffset=1");
             assertThat(old.call(14, queue).getExtFields()).containsEntry("offset", "1");
             assertThat(pullBodies(old, queue + "&queueOffset=1")).isEqualTo("ba");

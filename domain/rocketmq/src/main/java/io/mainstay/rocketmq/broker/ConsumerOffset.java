@@ -22,6 +22,16 @@ public final class ConsumerOffset {
     /// The reader of a client without a subscription, whose commits never advance the members' positions. Their readers are odd.
     private static final int OUTSIDER = 2;
 
+    /// What the sender of a commit is known to be.
+    public enum Sender {
+        /// A consumer, which commits on a timer.
+        PERIODIC,
+        /// A tool that has listed the offsets of a group.
+        TOOL,
+        /// An application or a tool, which waits for the response.
+        UNKNOWN
+    }
+
     final QueueConsumer consumer;
     final QueueProgress progress;
     private final TopicView topic;
@@ -83,7 +93,7 @@ public final class ConsumerOffset {
     private CompletableFuture<Long> offsetForAnyFilter(Position position) {
         long offset = view.slowestOffset(name, position);
         if (offset <= position.queried()
-                || position.byReader().values().stream().allMatch(each -> each >= offset)
+                || !position.isAnyReaderBelow(offset)
                 || !broker.supports(FormatLevel.V0_4)) {
             return completedFuture(offset);
         }
@@ -207,13 +217,12 @@ public final class ConsumerOffset {
         return broker.offsets.commit(key, unchanged, storedFilter());
     }
 
-    /// Completes when the offset is durable.
-    ///
-    /// @param isExplicit false if it may be a periodic commit. An explicit one from outside the group is a reset, which moves the position of every filter
-    public CompletableFuture<Void> commit(long offset, boolean isExplicit) {
-        if (!isExplicit
-                && consumer.memberAt(topic, queue, offset) instanceof ConsumerOffset sender) {
-            return sender.commit(offset, false);
+    /// Completes when the offset is durable. Unless it is periodic, a commit from outside the group is a reset, which moves the position of every filter.
+    public CompletableFuture<Void> commit(long offset, Sender sender) {
+        if (sender != Sender.TOOL
+                && consumer.memberAt(topic, queue, offset, sender == Sender.PERIODIC)
+                        instanceof ConsumerOffset member) {
+            return member.commit(offset, sender);
         }
         if (progress.isStale(offset)) {
             return CompletableFuture.allOf();
@@ -229,13 +238,37 @@ public final class ConsumerOffset {
                     "Only members may commit while the members of group '%s' subscribe differently"
                             .formatted(key.name()));
         }
+        if (sender == Sender.PERIODIC || consumer.member != null) {
+            return write(commit);
+        }
+        return sender == Sender.TOOL
+                ? write(Commit.of(partition(), offset))
+                : position().thenCompose(position -> write(resetWithoutSkipping(position, offset)));
+    }
+
+    /// The sender may be a member that has reconnected or uses the VIP port, and commits only for its own filter.
+    private Commit resetWithoutSkipping(Position position, long offset) {
+        if (!position.isAnyReaderBelow(offset)) {
+            return Commit.of(partition(), offset);
+        }
+        if (offset > position.offset()) {
+            throw BrokerException.unavailable(
+                    "Offset %d would skip messages that wait for a filter of group '%s'. Commit after the next heartbeat, or use mqadmin resetOffsetByTime"
+                            .formatted(offset, key.name()));
+        }
+        // A rewind of the fastest reader applies to all that are beyond the offset.
+        int fastest =
+                position.byReader().entrySet().stream()
+                        .filter(each -> each.getValue() > offset)
+                        .max(Map.Entry.comparingByValue())
+                        .map(Map.Entry::getKey)
+                        .orElse(OUTSIDER);
+        return new Commit(partition(), offset, fastest, List.of(), List.of());
+    }
+
+    private CompletableFuture<Void> write(Commit commit) {
         return broker.offsets
-                .commit(
-                        key,
-                        isExplicit && commit.reader() == OUTSIDER
-                                ? Commit.of(commit.partition(), offset)
-                                : commit,
-                        storedFilter())
+                .commit(key, commit, storedFilter())
                 .thenAccept(
                         error -> {
                             if (!error.isEmpty()) {
@@ -246,8 +279,8 @@ public final class ConsumerOffset {
 
     /// Commits within a second, without a result.
     public void commitLater(long offset) {
-        if (consumer.memberAt(topic, queue, offset) instanceof ConsumerOffset sender) {
-            sender.commitLater(offset);
+        if (consumer.memberAt(topic, queue, offset, true) instanceof ConsumerOffset member) {
+            member.commitLater(offset);
         } else if (!progress.isStale(offset)
                 && !progress.maySkipMessages(reader, offset)
                 && commitOf(offset) instanceof Commit commit) {

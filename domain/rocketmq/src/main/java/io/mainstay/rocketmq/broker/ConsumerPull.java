@@ -85,18 +85,28 @@ public final class ConsumerPull {
                                                                             found));
                                 });
         cancellation.accept(read);
-        return read.thenCompose(
-                result -> {
-                    progress.onPulled(request.offset(), result);
-                    consumer.session.onDelivered(consumer.key.name(), topic, result.messages());
-                    // The client repeats such a pull at once.
-                    boolean waitsForOthers =
-                            result.status() == PullResult.Status.NO_MATCH
-                                    && result.nextOffset() == request.offset();
-                    return waitsForOthers
-                            ? CompletableFuture.supplyAsync(() -> result, broker.scheduler::defer)
-                            : completedFuture(result);
-                });
+        return read.thenApply(this::unlessFilterChanged)
+                .thenCompose(
+                        result -> {
+                            progress.onPulled(request.offset(), result);
+                            consumer.session.onDelivered(
+                                    consumer.key.name(), topic, result.messages());
+                            // The client repeats such a pull at once.
+                            boolean waitsForOthers =
+                                    result.status() == PullResult.Status.NO_MATCH
+                                            && result.nextOffset() == request.offset();
+                            return waitsForOthers
+                                    ? CompletableFuture.supplyAsync(
+                                            () -> result, broker.scheduler::defer)
+                                    : completedFuture(result);
+                        });
+    }
+
+    /// The offsets that a waiting pull has passed may have messages for the member's new filter.
+    private PullResult unlessFilterChanged(PullResult read) {
+        return read.status() != PullResult.Status.OUT_OF_RANGE && consumer.hasChangedFilter(topic)
+                ? read.narrow(List.of(), request.offset())
+                : read;
     }
 
     /// Withholds new messages until the member has consumed those that it has, and then releases its

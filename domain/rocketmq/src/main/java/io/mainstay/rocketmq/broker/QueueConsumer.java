@@ -66,12 +66,13 @@ public final class QueueConsumer {
                 broker.clients().progress(key, channel, topic.partitionId(queue)));
     }
 
-    /// Returns the offset of the member that a periodic commit comes from, if this client is none.
-    @Nullable ConsumerOffset memberAt(TopicView topic, int queue, long offset) {
+    /// Returns the offset of the member that a commit comes from, if this client is none.
+    @Nullable ConsumerOffset memberAt(TopicView topic, int queue, long offset, boolean isPeriodic) {
         if (member != null) {
             return null;
         }
-        if (former != null
+        if (isPeriodic
+                && former != null
                 && formerProgress(topic, queue) instanceof QueueProgress kept
                 && kept.hasReached(offset)) {
             GroupView earlier = view.with(key.name(), former.member());
@@ -116,6 +117,15 @@ public final class QueueConsumer {
                 : member.subscriptions().stream()
                         .filter(each -> each.topic().equals(topic))
                         .findFirst();
+    }
+
+    /// Whether a heartbeat has changed the member's subscription to a topic since this request began.
+    boolean hasChangedFilter(String topic) {
+        return member != null
+                && broker.clients().memberOf(key, channel) instanceof GroupMember current
+                && subscriptionTo(topic)
+                        .filter(own -> !current.subscriptions().contains(own))
+                        .isPresent();
     }
 
     boolean needsOwnPosition(String topic) {

@@ -75,5 +75,9 @@ public interface GroupOffsetStore {
         public long of(int reader) {
             return byReader.getOrDefault(reader, offset);
         }
+
+        public boolean isAnyReaderBelow(long limit) {
+            return byReader.values().stream().anyMatch(position -> position < limit);
+        }
     }
 }

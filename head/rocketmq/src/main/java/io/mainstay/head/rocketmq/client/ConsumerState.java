@@ -4,6 +4,8 @@ import io.mainstay.head.rocketmq.remoting.RemotingCall;
 import io.mainstay.rocketmq.api.MessageFilter;
 import io.netty.util.AttributeKey;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +22,15 @@ final class ConsumerState {
     private static final int MAX_SKIPS = 12;
 
     /// @param version increases when the client changes the subscription
-    record Filter(MessageFilter filter, long version) {}
+    /// @param replaced the filter of the previous heartbeat, if it was different
+    record Filter(MessageFilter filter, long version, @Nullable Filter replaced) {
+        Filter after(@Nullable Filter previous) {
+            return previous == null || previous.filter.equals(filter)
+                    ? this
+                    : new Filter(
+                            filter, version, new Filter(previous.filter, previous.version, null));
+        }
+    }
 
     private record Committed(long offset, int skips) {}
 
@@ -67,6 +77,13 @@ final class ConsumerState {
             attribute.set(new HashMap<>());
         }
         return attribute.get();
+    }
+
+    /// Takes the filters of a heartbeat, by topic. Event loop.
+    void setFilters(Map<String, Filter> latest) {
+        Map<String, Filter> next = new HashMap<>(latest);
+        next.replaceAll((topic, each) -> each.after(filters.get(topic)));
+        filters = next;
     }
 
     /// Whether a commit can be skipped, because this connection has recently stored the same offset.

@@ -123,7 +123,7 @@ final class MembershipHandler {
             filters.put(
                     subscription.topic(),
                     new ConsumerState.Filter(
-                            subscription.parse(), data.path("subVersion").asLong(0)));
+                            subscription.parse(), data.path("subVersion").asLong(0), null));
         }
         GroupMember member =
                 new GroupMember(
@@ -153,7 +153,7 @@ final class MembershipHandler {
                         () -> {
                             if (call.connection().channel().isActive()) {
                                 session.join(call.connection().client(), group, member);
-                                ConsumerState.create(call, group).filters = filters;
+                                ConsumerState.create(call, group).setFilters(filters);
                             }
                         },
                         call.connection().loop());

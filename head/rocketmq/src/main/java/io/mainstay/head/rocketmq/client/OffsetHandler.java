@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mainstay.head.rocketmq.remoting.RemotingCall;
 import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.head.rocketmq.wire.ResponseCode;
+import io.mainstay.rocketmq.broker.ConsumerOffset.Sender;
 import io.mainstay.rocketmq.broker.GroupStart;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -77,8 +78,7 @@ final class OffsetHandler {
         String group = call.request().text("consumerGroup");
         long offset = call.request().number("commitOffset");
         ConsumerState state = ConsumerState.of(call, group);
-        // The Go client does not mark its periodic commits as one-way.
-        boolean isExplicit = !call.request().isOneWay() && !call.request().language().equals("GO");
+        Sender sender = senderOf(call);
         CompletableFuture<TopicView> found = topic(call, KafkaAcl.READ);
         return call.offset(group, found)
                 .thenCompose(
@@ -86,12 +86,20 @@ final class OffsetHandler {
                                 state.skipsCommit(own.partition(), offset)
                                                 && call.request().isOneWay()
                                         ? CompletableFuture.allOf()
-                                        : own.commit(offset, isExplicit)
+                                        : own.commit(offset, sender)
                                                 .thenRun(
                                                         () ->
                                                                 state.onCommitted(
                                                                         own.partition(), offset)))
                 .thenApply(_ -> RemotingCommand.success());
+    }
+
+    private static Sender senderOf(RemotingCall call) {
+        // The Go client does not mark its periodic commits as one-way.
+        if (call.request().isOneWay() || call.request().language().equals("GO")) {
+            return Sender.PERIODIC;
+        }
+        return call.connection().hasListedOffsets() ? Sender.TOOL : Sender.UNKNOWN;
     }
 
     private static CompletableFuture<PartitionOffsets> range(RemotingCall call) {

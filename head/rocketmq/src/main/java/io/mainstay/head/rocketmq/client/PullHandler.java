@@ -44,22 +44,28 @@ final class PullHandler {
             return completedFuture(
                     RemotingCommand.error(
                             ResponseCode.SUBSCRIPTION_NOT_LATEST,
-                            "The consumer's filter arrives with its next heartbeat"));
+                            "The pull's filter is not that of the consumer's latest heartbeat"));
         }
         return call.offset(group, found).thenCompose(own -> pull(call, own, state, filter));
     }
 
-    /// A push consumer sends its filter only in heartbeats. Clients check tags again, so they can do without a tag filter. Returns `null` if another filter is not known.
+    /// A push consumer sends its filter only in heartbeats. Clients check tags again, so they can do without a tag filter. Returns `null` if another filter is not known, or if the pull is for a filter that the latest heartbeat has replaced.
     private static @Nullable MessageFilter filterOf(RemotingCommand request, ConsumerState state) {
         String topic = request.text("topic");
         String type = request.text("expressionType", MessageFilter.TAG);
-        if ((request.integer("sysFlag") & HAS_SUBSCRIPTION) != 0) {
-            return new GroupMember.Subscription(topic, type, request.text("subscription", "*"))
-                    .parse();
-        }
         ConsumerState.Filter known = state.filters.get(topic);
-        if (known != null && known.version() >= request.number("subVersion", 0)) {
-            return known.filter();
+        ConsumerState.Filter replaced = known == null ? null : known.replaced();
+        if ((request.integer("sysFlag") & HAS_SUBSCRIPTION) != 0) {
+            MessageFilter sent =
+                    new GroupMember.Subscription(topic, type, request.text("subscription", "*"))
+                            .parse();
+            return replaced != null && replaced.filter().equals(sent) ? null : sent;
+        }
+        long version = request.number("subVersion", 0);
+        if (known != null && known.version() >= version) {
+            return replaced != null && replaced.version() == version && version < known.version()
+                    ? null
+                    : known.filter();
         }
         return type.isEmpty() || type.equals(MessageFilter.TAG) ? MessageFilter.ALL : null;
     }

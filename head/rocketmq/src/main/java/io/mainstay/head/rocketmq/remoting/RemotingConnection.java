@@ -61,6 +61,7 @@ public final class RemotingConnection {
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private @Nullable BrokerSession session;
     private String clientId = "";
+    private boolean hasListedOffsets;
     private int pauses;
     private boolean isFlushScheduled;
 
@@ -125,6 +126,15 @@ public final class RemotingConnection {
     public void identify(Principal user, String id) {
         clientId = id;
         traffic.identify(user, id);
+    }
+
+    /// Tools list a group's offsets before they reset them; consumers never do.
+    public boolean hasListedOffsets() {
+        return hasListedOffsets;
+    }
+
+    public void onOffsetsListed() {
+        hasListedOffsets = true;
     }
 
     /// Starts no later request until a future has completed, so that none overtakes the current one.
