@@ -174,6 +174,9 @@ class FilterPositionsTest {
                 var other = new RemotingWireClient(node.rocketMqAddress());
                 var vip = vipClient()) {
             wire.call(11, queue + "&sysFlag=0&queueOffset=1");
+            // The member shares its connection with a tool.
+            vip.succeed(38, queue);
+            vip.succeed(208, queue);
             vip.succeed(15, queue + "&commitOffset=1");
             other.succeed(15, queue + "&commitOffset=1");
             assertThat(other.call(15, queue + "&commitOffset=2").getRemark())

@@ -99,7 +99,7 @@ final class OffsetHandler {
         if (call.request().isOneWay() || call.request().language().equals("GO")) {
             return Sender.PERIODIC;
         }
-        return call.connection().hasListedOffsets() ? Sender.TOOL : Sender.UNKNOWN;
+        return call.connection().isUsedOnlyByTools() ? Sender.TOOL : Sender.UNKNOWN;
     }
 
     private static CompletableFuture<PartitionOffsets> range(RemotingCall call) {

@@ -62,6 +62,7 @@ public final class RemotingConnection {
     private @Nullable BrokerSession session;
     private String clientId = "";
     private boolean hasListedOffsets;
+    private boolean hasListedMembers;
     private int pauses;
     private boolean isFlushScheduled;
 
@@ -128,9 +129,13 @@ public final class RemotingConnection {
         traffic.identify(user, id);
     }
 
-    /// Tools list a group's offsets before they reset them; consumers never do.
-    public boolean hasListedOffsets() {
-        return hasListedOffsets;
+    /// Tools list a group's offsets before they reset them. Consumers list its members, and may share a tool's connection.
+    public boolean isUsedOnlyByTools() {
+        return hasListedOffsets && !hasListedMembers;
+    }
+
+    public void onMembersListed() {
+        hasListedMembers = true;
     }
 
     public void onOffsetsListed() {
