@@ -24,6 +24,7 @@ class ReplicaRebuildTest {
         try (TestCluster<NodeProcess> cluster =
                 TestCluster.processes(home, 4, "cluster.rebuild-after-ms=5000")) {
             awaitReplicas(cluster, 2, 12);
+            cluster.awaitHealth();
             cluster.stop(2);
             awaitReplicas(cluster, 2, 0);
             assertThat(cluster.voters("1")).containsExactly(1, 3, 4);

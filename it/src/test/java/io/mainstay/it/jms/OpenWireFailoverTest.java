@@ -52,6 +52,8 @@ class OpenWireFailoverTest extends JmsTestBase {
     private volatile boolean producing = true;
     private volatile boolean processing = true;
     private List<Integer> ports;
+    private Future<?> producer;
+    private Future<?> processor;
 
     private interface Faults {
         void inject() throws Exception;
@@ -93,6 +95,7 @@ class OpenWireFailoverTest extends JmsTestBase {
     @Test
     void nodeKillsNeitherLoseNorDuplicate(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.processes(home, 3)) {
+            cluster.awaitBalanced();
             ports = cluster.nodes().stream().map(node -> node.port("openwire")).toList();
             // This subscriber dies with its node, and must not stall the producer.
             session(
@@ -120,6 +123,7 @@ class OpenWireFailoverTest extends JmsTestBase {
     @Test
     void prefetchedMessagesAreNotOvertakenAfterTheLossOfANode(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.processes(home, 3)) {
+            cluster.awaitBalanced();
             ports = cluster.nodes().stream().map(node -> node.port("openwire")).toList();
             try {
                 expectOrderAcrossKill(cluster.nodes().getFirst());
@@ -158,8 +162,16 @@ class OpenWireFailoverTest extends JmsTestBase {
     private void awaitProgress() {
         int sentBefore = sent.get();
         int commitsBefore = commits.get();
-        Conditions.await("sends", DEADLINE, () -> sent.get() > sentBefore + MESSAGES_PER_FAULT);
-        Conditions.await("commits", DEADLINE, () -> commits.get() > commitsBefore + 2);
+        awaitCount("sends", producer, sent, sentBefore + MESSAGES_PER_FAULT);
+        awaitCount("commits", processor, commits, commitsBefore + 2);
+    }
+
+    /// Waits until a worker's count exceeds `floor`, and reports the worker's exception if it ends.
+    private static void awaitCount(String what, Future<?> worker, AtomicInteger count, int floor) {
+        Conditions.await(what, DEADLINE, () -> count.get() > floor || worker.isDone());
+        if (worker.isDone()) {
+            throw new AssertionError("The worker for " + what + " failed", worker.exceptionNow());
+        }
     }
 
     private void runUnder(Faults faults) throws Exception {
@@ -170,8 +182,8 @@ class OpenWireFailoverTest extends JmsTestBase {
             Session requester = session();
             Queue temporary = requester.createTemporaryQueue();
             MessageConsumer replies = requester.createConsumer(temporary);
-            Future<?> producer = start(() -> produce(sender));
-            Future<?> processor = start(() -> process(transacted, subscriber));
+            producer = start(() -> produce(sender));
+            processor = start(() -> process(transacted, subscriber));
             awaitProgress();
             faults.inject();
             producing = false;

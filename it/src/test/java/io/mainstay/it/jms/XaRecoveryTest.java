@@ -93,6 +93,7 @@ class XaRecoveryTest extends JmsTestBase {
     @Test
     void crashesNeitherLoseNorDuplicate() throws Exception {
         try (var cluster = TestCluster.processes(home, 3)) {
+            cluster.awaitBalanced();
             url =
                     cluster.nodes().stream()
                             .map(node -> "tcp://127.0.0.1:" + node.port("openwire"))

@@ -59,6 +59,7 @@ class MigrateSettingsTest {
                     .contains("unchanged")
                     .doesNotContain("updated");
 
+            cluster.awaitHealth();
             cluster.stop(3);
             assertThat(store(cluster.node(1), "", "spring-config.enabled", "true"))
                     .containsExactlyInAnyOrder("UNCHANGED", "UNCHANGED", "FAILED");
