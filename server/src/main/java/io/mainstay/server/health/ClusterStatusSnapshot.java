@@ -1,6 +1,7 @@
 package io.mainstay.server.health;
 
 import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.kernel.placement.DataGroup;
@@ -323,8 +324,8 @@ public record ClusterStatusSnapshot(
                 names.size() <= 2 && !quorum.hasRemovedVoter() || quorum.faultTolerance() > 0;
         boolean lacksReplicas =
                 isPlacedPerGroup()
-                        && groups().values().stream()
-                                .anyMatch(group -> group.isDataGroup() && isUnderReplicated(group));
+                        && (hasUnderReplicatedDataGroups()
+                                || quorum.hasUnreplicatedDataGroups() && canReplicate());
         return complete
                         && fullyRedundant
                         && !lacksReplicas
@@ -332,6 +333,18 @@ public record ClusterStatusSnapshot(
                         && leaderlessUnreplicatedGroups().isEmpty()
                 ? State.HEALTHY
                 : State.DEGRADED;
+    }
+
+    private boolean hasUnderReplicatedDataGroups() {
+        return groups().values().stream()
+                .anyMatch(group -> group.isDataGroup() && isUnderReplicated(group));
+    }
+
+    /// Whether enough nodes accept data replicas to replicate a group. After a join, this holds
+    /// before the intent lists the new replicas.
+    private boolean canReplicate() {
+        return capacities.values().stream().filter(NodeCapacity::acceptsReplicas).count()
+                >= VoterPlan.REPLICAS;
     }
 
     /// Whether the shared groups that involve the node have a quorum without it.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.server.controller.NodeRemovalPlan;
 
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,35 @@ class ClusterStatusSnapshotTest {
         assertThat(two.state())
                 .as("as safe as two can be")
                 .isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+    }
+
+    @Test
+    void clusterIsDegradedUntilItsDataGroupsAreReplicated() {
+        assertThat(stateWithOneDataReplica(3, true))
+                .isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+    }
+
+    @Test
+    void clusterIsHealthyWithOneDataReplicaByChoice() {
+        assertThat(stateWithOneDataReplica(1, true)).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+        assertThat(stateWithOneDataReplica(3, false))
+                .isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+    }
+
+    /// Three nodes vote in `meta`, and no replica of the data group is planned beyond node 1.
+    private static ClusterStatusSnapshot.State stateWithOneDataReplica(
+            int factor, boolean thirdAcceptsReplicas) {
+        ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        NodeCapacity accepting = new NodeCapacity(-1, 0, 0, true);
+        NodeCapacity third = new NodeCapacity(-1, 0, 0, thirdAcceptsReplicas);
+        return new ClusterStatusSnapshot(
+                        three.names(),
+                        three.reports(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(1, accepting, 2, accepting, 3, third))
+                .withIntent(Map.of(QUEUES, DataGroup.settled(QUEUES, factor, List.of(1), 1)))
+                .state();
     }
 
     @Test
