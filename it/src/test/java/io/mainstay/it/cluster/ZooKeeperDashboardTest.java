@@ -41,6 +41,8 @@ class ZooKeeperDashboardTest {
             String scrape = TestHttp.get(cluster.node(1).httpUrl() + "/metrics").body();
             assertThat(scrape)
                     .contains(
+                            "\nznode_count 5.0",
+                            "\nmainstay_coordination_znodes 5.0",
                             "\nupdatelatency_count 1.0",
                             "\nconnection_rejected 0.0",
                             "\njvm_threads_deadlocked ",

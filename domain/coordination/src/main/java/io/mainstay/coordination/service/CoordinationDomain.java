@@ -23,6 +23,7 @@ import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.TreeQuorums;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.state.NamespaceState;
+import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -308,6 +309,12 @@ public final class CoordinationDomain implements Domain {
         return trees.values().stream().mapToLong(metric).sum();
     }
 
+    /// Counts the system znodes once, because unused trees have them too.
+    private long znodeCount() {
+        return ZnodeTree.SYSTEM_ZNODES
+                + sum(tree -> tree.machine.znodeCount() - ZnodeTree.SYSTEM_ZNODES);
+    }
+
     private List<String> usageNearLimit() {
         long percent = 100 * memory.usedBytes() / memory.limitBytes();
         return percent < 90 ? List.of() : List.of(percent + " % used");
@@ -323,8 +330,7 @@ public final class CoordinationDomain implements Domain {
                         "Delete unused znodes ('mainstay znode tree /' lists them), or raise coordination.max-tree-bytes and the heap.",
                         this::usageNearLimit);
         meters.gauge(
-                Metric.of("mainstay.coordination.znodes", "Znodes in all trees"),
-                () -> sum(tree -> tree.machine.znodeCount()));
+                Metric.of("mainstay.coordination.znodes", "Znodes in all trees"), this::znodeCount);
         meters.gauge(
                 Metric.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
                         .withUnit("bytes"),
@@ -346,7 +352,7 @@ public final class CoordinationDomain implements Domain {
     @Override
     public Map<String, Object> overview() {
         Map<String, Object> stats = new LinkedHashMap<>();
-        stats.put("znodes", sum(tree -> tree.machine.znodeCount()));
+        stats.put("znodes", znodeCount());
         stats.put("dataBytes", sum(tree -> tree.machine.dataBytes()));
         stats.put("sessions", sum(tree -> tree.machine.sessions().size()));
         stats.put("watches", sum(TreeRuntime::watchCount));
