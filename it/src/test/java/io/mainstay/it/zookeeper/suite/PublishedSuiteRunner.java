@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Runs third-party tests with nodes as their servers. `-Dmainstay.suites=zookeeper` runs them
 /// against real ZooKeeper servers; a test that also fails there is not a Mainstay bug.
@@ -83,11 +84,25 @@ final class PublishedSuiteRunner {
                                 : DiscoverySelectors.selectClass(name),
                         excluded);
         results.failed.forEach(
-                (test, cause) ->
-                        differences.record(className + "#" + test.getLegacyReportingName(), cause));
+                (test, cause) -> {
+                    String method = className + "#" + test.getLegacyReportingName();
+                    String statement = method + " at line " + failedLine(cause, className);
+                    differences.record(
+                            differences.isListed(statement) ? statement : method,
+                            statement + ": " + cause);
+                });
         differences.verify(
                 entry -> entry.startsWith(simpleName + (name.contains("#") ? "(" : "#")));
         assertThat(results.passed).isPositive();
+    }
+
+    /// Returns the innermost line of the test class in the stack trace, or -1.
+    private static int failedLine(Throwable failure, String simpleClassName) {
+        return Stream.of(failure.getStackTrace())
+                .filter(frame -> frame.getClassName().endsWith("." + simpleClassName))
+                .mapToInt(StackTraceElement::getLineNumber)
+                .findFirst()
+                .orElse(-1);
     }
 
     private static Results execute(DiscoverySelector selector, Set<String> excluded) {
@@ -105,7 +120,7 @@ final class PublishedSuiteRunner {
     }
 
     private static final class Results implements TestExecutionListener {
-        private final Map<TestIdentifier, String> failed = new LinkedHashMap<>();
+        private final Map<TestIdentifier, Throwable> failed = new LinkedHashMap<>();
         private int passed;
 
         @Override
@@ -113,7 +128,7 @@ final class PublishedSuiteRunner {
             if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
                 passed += test.isTest() ? 1 : 0;
             } else {
-                failed.put(test, String.valueOf(result.getThrowable().orElse(null)));
+                failed.put(test, result.getThrowable().orElseGet(AssertionError::new));
             }
         }
     }
