@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.mainstay</groupId>
   <artifactId>mainstay</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Mainstay</name>
   <description>The backbone of a microservice system in one program.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.mainstay</groupId>
     <artifactId>mainstay-formats</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../codegen/formats</relativePath>
   </parent>
   <artifactId>mainstay-kernel</artifactId>

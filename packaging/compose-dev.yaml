@@ -1,7 +1,7 @@
 # One node on the default ports, for development. See docs/operations/install.md.
 services:
   mainstay:
-    image: ${IMAGE:-mainstay:0.4.0}
+    image: ${IMAGE:-mainstay:0.5.0}
     command: [start, --ready-file, /tmp/ready.json]
     healthcheck:
       test: [CMD-SHELL, test -f /tmp/ready.json]

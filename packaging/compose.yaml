@@ -1,6 +1,6 @@
 # Three nodes on one machine, for development. See docs/operations/install.md.
 x-node: &node
-  image: ${IMAGE:-mainstay:0.4.0}
+  image: ${IMAGE:-mainstay:0.5.0}
   command: [start, --ready-file, /tmp/ready.json]
   healthcheck:
     test: [CMD-SHELL, test -f /tmp/ready.json]

@@ -6,7 +6,7 @@
   <!-- No parent, so that the root's managed versions (Netty, Jackson, ...) do not leak into importing projects. -->
   <groupId>io.mainstay</groupId>
   <artifactId>mainstay-bom</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Mainstay: bill of materials</name>
   <description>Versions of the Mainstay artifacts that applications can depend on.</description>

@@ -126,7 +126,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: mainstay
-          image: "mainstay:0.4.0"
+          image: "mainstay:0.5.0"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

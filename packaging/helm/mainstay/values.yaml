@@ -1,5 +1,5 @@
 # The image built by `./mainstay package`, pushed to your own registry.
-image: mainstay:0.4.0
+image: mainstay:0.5.0
 imagePullSecrets: []
 # Number of nodes. Three tolerate the loss of one, and each further node adds capacity.
 # Run `mainstay cluster remove` before you lower it; see docs/operations/kubernetes.md.

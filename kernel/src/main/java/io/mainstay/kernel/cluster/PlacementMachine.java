@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.PlacementCommand.Bootstrap;
 import io.mainstay.kernel.cluster.PlacementCommand.Raise;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -13,7 +14,8 @@ import java.util.zip.CRC32C;
 /// The state machine in the metadata raft group `meta` that holds the [Placement], which maps
 /// services and queues to raft groups. Other machines of `meta` call [#applied] while they apply a
 /// command, to get the placement at the same log offset.
-public final class PlacementMachine implements StateMachine<PlacementCommand, Placement> {
+public final class PlacementMachine
+        implements StateMachine<PlacementCommand, Placement>, FeatureGate {
 
     private static final int SNAPSHOT_VERSION = 1;
 
@@ -32,6 +34,12 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     /// Returns the published placement. Callable on any thread.
     public Placement placement() {
         return view;
+    }
+
+    /// Returns the cluster's published format level. Callable on any thread.
+    @Override
+    public int formatLevel() {
+        return view.level();
     }
 
     /// Whether the placement comes from the log rather than from this node's default. Callable on

@@ -12,6 +12,7 @@ package io.mainstay.kernel.group;
 /// | 4 | 0.2.0 | single-replica queues, jobs, ACLs and quotas of topics, share groups, consumer group settings, counters with a minimum, filters, message topics, unresolved findings from services' reports, workflows |
 /// | 5 | 0.3.0 | the commands and snapshot versions that refer to [#V0_3] |
 /// | 6 | 0.4.0 | the commands and snapshot versions that refer to [#V0_4] |
+/// | 7 | 0.5.0 | see [Feature] |
 public final class FormatLevel {
 
     public static final int FIRST = 1;
@@ -32,10 +33,13 @@ public final class FormatLevel {
     /// Since 0.4.0. Older clusters reach it through `mainstay cluster finalize`.
     public static final int V0_4 = 6;
 
+    /// Since 0.5.0. For `@Since` and codecs; other code asks [FeatureGate#isEnabled].
+    public static final int V0_5 = 7;
+
     /// The highest level that this release reads and writes. Not a compile-time constant, which
     /// would be inlined into other classes: a test simulates the next release by replacing only
     /// this class.
-    public static final int NEWEST = Integer.valueOf(V0_4);
+    public static final int NEWEST = Integer.valueOf(V0_5);
 
     private FormatLevel() {}
 

@@ -1,0 +1,45 @@
+package io.mainstay.kernel.group;
+
+/// Behaviour that nodes of the previous release lack, and that `mainstay cluster finalize` enables.
+/// Until then a new feature is rejected, and entries are applied as that release applies them.
+///
+/// The constants are not stored. Delete one, with its checks, once no supported release lacks it.
+public enum Feature {
+    /// A Kafka resource that has lost its last ALLOW stays closed.
+    CLOSED_RESOURCES(FormatLevel.V0_5),
+
+    /// The role that reads status and metrics, but no stored data.
+    MONITOR_ROLE(FormatLevel.V0_5),
+
+    /// A gateway script reads Redis with the permissions of its route's author.
+    ROUTE_AUTHORS(FormatLevel.V0_5),
+
+    /// A document records whether an application published it.
+    DOCUMENT_OWNERS(FormatLevel.V0_5),
+
+    /// An `at-least-once` dead letter is kept until it has a route.
+    RETAINED_DEAD_LETTERS(FormatLevel.V0_5),
+
+    /// The limits of a Redis script grow with the smallest heap.
+    SCALED_SCRIPT_LIMITS(FormatLevel.V0_5),
+
+    /// The id of a half message is scoped to its virtual host and user.
+    SCOPED_HALF_MESSAGES(FormatLevel.V0_5),
+
+    /// A RocketMQ group commits offsets beside a Kafka group of the same name.
+    SEPARATE_GROUP_OFFSETS(FormatLevel.V0_5),
+
+    /// Persistent instances of authenticated registrations are probed at any address.
+    AUTHENTICATED_PROBES(FormatLevel.V0_5);
+
+    private final int level;
+
+    Feature(int level) {
+        this.level = level;
+    }
+
+    /// Returns the [FormatLevel] with which the feature's commands are written.
+    public int level() {
+        return level;
+    }
+}
