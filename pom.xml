@@ -149,6 +149,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <!-- Pinned, because Mainstay uses an internal Kafka API. Verify each upgrade with the simulation. -->
+    <gson.version>2.14.0</gson.version>
     <kafka.version>4.4.0</kafka.version>
     <yammer-metrics.version>2.2.0</yammer-metrics.version>
     <logback.version>1.5.38</logback.version>

@@ -93,13 +93,13 @@ class ExactlyOnceTest {
         source.setUrl("jdbc:h2:mem:exactly-once;DB_CLOSE_DELAY=-1");
         run(
                 source,
-                "create table outbox (id bigint auto_increment primary key, body varchar, sent boolean default false)");
+                "create table outbox (id bigint auto_increment primary key, publisher varchar, number bigint, body varchar, sent boolean default false)");
         run(source, "create table handled (message_id varchar primary key, at timestamp)");
         run(source, "create table totals (orders bigint)");
         run(source, "insert into totals values (0)");
         run(
                 source,
-                "insert into outbox (body) select 'order ' || x from system_range(1, %d)"
+                "insert into outbox (publisher, number, body) select 'shop', x, 'order ' || x from system_range(1, %d)"
                         .formatted(ROWS));
         return source;
     }
@@ -117,7 +117,7 @@ class ExactlyOnceTest {
 
     /// Publishes like an application that is restarted whenever it fails.
     private static void publish(ConnectionFactory broker, DataSource database) {
-        OutboxPublisher publisher = new OutboxPublisher(database, broker, EXCHANGE, "shop");
+        OutboxPublisher publisher = new OutboxPublisher(database, broker, EXCHANGE);
         while (number(database, "select count(*) from outbox where not sent") > 0) {
             try {
                 publisher.publishAll();
@@ -174,7 +174,7 @@ class ExactlyOnceTest {
     private static void sendSomeAgain(ConnectionFactory broker, DataSource database)
             throws Exception {
         run(database, "update outbox set sent = false where id > %d".formatted(ROWS - 100));
-        new OutboxPublisher(database, broker, EXCHANGE, "shop").publishAll();
+        new OutboxPublisher(database, broker, EXCHANGE).publishAll();
         assertThat(kept(broker)).isEmpty();
     }
 

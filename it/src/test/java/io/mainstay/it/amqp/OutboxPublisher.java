@@ -13,13 +13,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
-/// Publishes the unsent rows of a table `outbox (id bigint auto_increment primary key, body
-/// varchar, sent boolean)` in order, and marks them once they are confirmed. This is the recipe of
+/// Publishes the unsent rows of a table `outbox` in order, and marks them once they are confirmed. This is the recipe of
 /// `docs/guides/exactly-once.md`.
 ///
 /// It may be stopped at any time: unmarked rows are resent with the same sequence number.
@@ -34,18 +32,12 @@ final class OutboxPublisher {
     private final ConnectionFactory broker;
     private final String exchange;
 
-    /// Must stay the same for the life of the table, because the row ids are this publisher's
-    /// sequence numbers.
-    private final String publisher;
+    private record Row(long id, String publisher, long number, String body) {}
 
-    private record Row(long id, String body) {}
-
-    OutboxPublisher(
-            DataSource database, ConnectionFactory broker, String exchange, String publisher) {
+    OutboxPublisher(DataSource database, ConnectionFactory broker, String exchange) {
         this.database = database;
         this.broker = broker;
         this.exchange = exchange;
-        this.publisher = publisher;
     }
 
     /// Returns when all existing rows are sent and confirmed.
@@ -53,7 +45,7 @@ final class OutboxPublisher {
     /// @throws IOException or another exception if the broker is unreachable or did not confirm;
     ///     the caller should retry
     void publishAll() throws IOException, TimeoutException, InterruptedException, SQLException {
-        try (var connection = broker.newConnection("outbox of " + publisher);
+        try (var connection = broker.newConnection("outbox");
                 Channel channel = connection.createChannel()) {
             channel.confirmSelect();
             for (List<Row> rows = unsent(); !rows.isEmpty(); rows = unsent()) {
@@ -70,21 +62,15 @@ final class OutboxPublisher {
         BasicProperties properties =
                 new BasicProperties.Builder()
                         .deliveryMode(2)
-                        .messageId(messageId(row))
+                        .messageId(row.publisher + "-" + row.number)
                         .headers(
                                 Map.of(
                                         "x-deduplication-publisher",
-                                        publisher,
+                                        row.publisher,
                                         "x-deduplication-sequence",
-                                        row.id))
+                                        row.number))
                         .build();
         channel.basicPublish(exchange, "", properties, row.body.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// Returns an id that is the same each time the row is sent, so that consumers can deduplicate.
-    private String messageId(Row row) {
-        String name = publisher + " " + row.id;
-        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     private List<Row> unsent() throws SQLException {
@@ -92,11 +78,16 @@ final class OutboxPublisher {
         try (Connection connection = database.getConnection();
                 PreparedStatement query =
                         connection.prepareStatement(
-                                "select id, body from outbox where not sent order by id limit ?")) {
+                                "select id, publisher, number, body from outbox where not sent order by id limit ?")) {
             query.setInt(1, BATCH);
             try (ResultSet found = query.executeQuery()) {
                 while (found.next()) {
-                    rows.add(new Row(found.getLong(1), found.getString(2)));
+                    rows.add(
+                            new Row(
+                                    found.getLong(1),
+                                    found.getString(2),
+                                    found.getLong(3),
+                                    found.getString(4)));
                 }
             }
         }

@@ -194,12 +194,14 @@ public class MainstayTransactionsAutoConfiguration {
         RouterFunction<ServerResponse> mainstayCompensations(
                 SagaStepRegistry steps,
                 ConfigurableListableBeanFactory beans,
+                ObjectProvider<TransactionClient> client,
                 ObjectProvider<DataSource> database,
                 ObjectProvider<PlatformTransactionManager> manager) {
             CompensationHandler handler =
                     new CompensationHandler(
                             steps,
                             beans,
+                            client::getObject,
                             lazyBarrierRunner(database, manager),
                             new SpringJsonCodec());
             return RouterFunctions.route()

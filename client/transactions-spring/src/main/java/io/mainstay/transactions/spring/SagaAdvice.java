@@ -12,6 +12,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /// Intercepts methods annotated with [Saga] and [Compensate].
@@ -99,17 +100,27 @@ final class SagaAdvice {
         if (transaction == null || step == null) {
             return call.proceed();
         }
+        StepProof proof =
+                new StepProof(
+                        step.name(),
+                        UUID.randomUUID().toString(),
+                        step.payload(call.getArguments(), json));
+        String url = address + step.name() + "?" + CompensationHandler.TOKEN + "=" + proof.token();
         Barrier.Call branch;
         try {
-            branch =
-                    transaction.register(
-                            "", address + step.name(), step.payload(call.getArguments(), json));
+            branch = transaction.register("", url, proof.payload());
         } catch (TransactionException e) {
             throw new SagaException(
                     "Saga step %s was not started: %s".formatted(step.name(), e.getMessage()), e);
         }
+        TransactionalBarrierRunner runner = barrierRunner.get();
         TransactionalBarrierRunner.Result result =
-                barrierRunner.get().run(Barrier.of(branch), call::proceed);
+                runner.run(
+                        Barrier.of(branch),
+                        () -> {
+                            proof.store(runner.jdbc(), branch);
+                            return call.proceed();
+                        });
         if (!result.done()) {
             throw new SagaException(
                     "Saga %s is already being compensated; step %s was not run"

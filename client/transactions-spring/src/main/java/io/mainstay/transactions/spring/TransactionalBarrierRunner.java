@@ -3,6 +3,8 @@ package io.mainstay.transactions.spring;
 import io.mainstay.transactions.client.Barrier;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -22,6 +24,11 @@ final class TransactionalBarrierRunner {
     TransactionalBarrierRunner(DataSource database, PlatformTransactionManager manager) {
         this.database = database;
         this.transactions = new TransactionTemplate(manager);
+    }
+
+    /// Returns a template whose statements join the current transaction.
+    JdbcOperations jdbc() {
+        return new JdbcTemplate(database);
     }
 
     @FunctionalInterface

@@ -1,5 +1,9 @@
 package io.mainstay.transactions.client;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,8 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
@@ -23,17 +25,6 @@ final class BarrierReport {
 
     /// Max rows per report.
     private static final int MAX_ROWS = 20_000;
-
-    private static final String JSON_STRING = "\"((?:[^\"\\\\]|\\\\.)*)\"";
-    private static final Pattern DISCREPANCY =
-            Pattern.compile(
-                    "\\{\"gid\":"
-                            + JSON_STRING
-                            + ",\"branch\":"
-                            + JSON_STRING
-                            + ",\"what\":"
-                            + JSON_STRING
-                            + "\\}");
 
     private BarrierReport() {}
 
@@ -78,18 +69,15 @@ final class BarrierReport {
     /// @param response the node's response body
     static List<Discrepancy> parseDiscrepancies(String response) {
         List<Discrepancy> all = new ArrayList<>();
-        Matcher found = DISCREPANCY.matcher(response);
-        while (found.find()) {
+        for (JsonElement each :
+                JsonParser.parseString(response).getAsJsonObject().getAsJsonArray("found")) {
+            JsonObject fields = each.getAsJsonObject();
             all.add(
                     new Discrepancy(
-                            unescape(found.group(1)),
-                            unescape(found.group(2)),
-                            unescape(found.group(3))));
+                            fields.get("gid").getAsString(),
+                            fields.get("branch").getAsString(),
+                            fields.get("what").getAsString()));
         }
         return all;
-    }
-
-    private static String unescape(String quoted) {
-        return quoted.replaceAll("\\\\(.)", "$1");
     }
 }

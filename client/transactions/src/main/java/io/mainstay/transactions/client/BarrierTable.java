@@ -7,6 +7,7 @@ import java.sql.Statement;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 
 import javax.sql.DataSource;
 
@@ -38,6 +39,12 @@ final class BarrierTable {
         return "23505".equals(state) || "23000".equals(state) && failed.getErrorCode() == 1062;
     }
 
+    static boolean isMysql(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+        return product.contains("mysql") || product.contains("mariadb");
+    }
+
+    /// MySQL's default collation would take keys that differ in case for duplicates.
     static void create(DataSource database) throws SQLException {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
@@ -53,7 +60,10 @@ final class BarrierTable {
                       create_time timestamp default current_timestamp not null,
                       primary key (gid, branch_id, op, barrier_id)
                     )
-                    """);
+                    """
+                            + (isMysql(connection)
+                                    ? "character set utf8mb4 collate utf8mb4_bin"
+                                    : ""));
             if (!connection.getAutoCommit()) {
                 connection.commit();
             }

@@ -48,7 +48,8 @@ public final class Message {
 
     /// Delays all calls by at least this long.
     public Message delay(Duration delay) {
-        fields.put("custom_data", MinimalJsonWriter.of(Map.of("delay", delay.toSeconds())));
+        fields.put(
+                "custom_data", TransactionClient.JSON.toJson(Map.of("delay", delay.toSeconds())));
         return this;
     }
 

@@ -3,6 +3,9 @@ package io.mainstay.transactions.client;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
 
 import javax.sql.DataSource;
 
@@ -30,13 +33,20 @@ public final class Outbox {
             throw new IllegalArgumentException(
                     "An outbox message requires a transaction, but the connection is in auto-commit mode");
         }
+        Map<String, String> headers = new HashMap<>(message.headers());
+        headers.put(OutboxTables.ID_HEADER, UUID.randomUUID().toString());
+        String storedHeaders = QueryStringCodec.format(headers);
+        if (storedHeaders.length() > OutboxMessage.MAX_HEADER_CHARS) {
+            throw new IllegalArgumentException(
+                    "The headers of an outbox message exceed the limit of 3,950 characters");
+        }
         try (PreparedStatement insert =
                 connection.prepareStatement(
                         "insert into outbox_message (exchange_name, routing_key, content_type, headers, body) values (?, ?, ?, ?, ?)")) {
             insert.setString(1, message.exchange());
             insert.setString(2, message.routingKey());
             insert.setString(3, message.contentType());
-            insert.setString(4, QueryStringCodec.format(message.headers()));
+            insert.setString(4, storedHeaders);
             insert.setBytes(5, message.body());
             insert.executeUpdate();
         }

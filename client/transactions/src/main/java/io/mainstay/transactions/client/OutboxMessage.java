@@ -8,7 +8,7 @@ import java.util.Map;
 /// @param exchange the target exchange; empty for the default exchange, which routes to the queue
 ///     named by the routing key
 /// @param contentType such as `application/json`, at most 255 characters; empty for none
-/// @param headers at most 4,000 characters in total, when encoded as a query string
+/// @param headers at most 3,950 characters in total, when encoded as a query string
 /// @param body at most 16 MiB, or the database's limit
 public record OutboxMessage(
         String exchange,
@@ -17,7 +17,8 @@ public record OutboxMessage(
         Map<String, String> headers,
         byte[] body) {
 
-    private static final int MAX_HEADER_CHARS = 4_000;
+    /// The width of the column, which also holds the message id.
+    static final int MAX_HEADER_CHARS = 4_000;
 
     public OutboxMessage {
         headers = Map.copyOf(headers);

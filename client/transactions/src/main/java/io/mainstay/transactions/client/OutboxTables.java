@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 import javax.sql.DataSource;
 
@@ -19,8 +21,11 @@ import javax.sql.DataSource;
 ///
 /// A message gets its sequence number just before it is published, not when it is written.
 /// Otherwise a long transaction could commit a number far below those already in the queue, and the
-/// queue would drop the message as a duplicate. The sequence and the publisher name are stored in
-/// the database, so they move with it.
+/// queue would drop the message as a duplicate.
+///
+/// A database can return to an earlier state, so it is not the source of these numbers. Each relay
+/// has a random publisher name and counts in memory. `outbox_publisher` holds the name under which
+/// the rows are numbered now, so that any relay can resend them. Confined to the relay's thread.
 final class OutboxTables {
 
     /// Max total size of the bodies in one batch. A single body may exceed it.
@@ -28,10 +33,22 @@ final class OutboxTables {
 
     private static final int FETCH_SIZE = 20;
 
+    /// The entry of the column `headers` that holds the message id.
+    static final String ID_HEADER = "x-outbox-id";
+
     private final DataSource database;
+    private final String ownName = "outbox-" + UUID.randomUUID();
+    private long lastSequence;
 
     /// @param messageId stays the same across retries
-    record Row(long id, long sequence, String messageId, String publisher, OutboxMessage message) {}
+    /// @param storedHeaders distinguishes the row from one that gets its id after a restore
+    record Row(
+            long id,
+            long sequence,
+            String messageId,
+            String publisher,
+            String storedHeaders,
+            OutboxMessage message) {}
 
     OutboxTables(DataSource database) {
         this.database = database;
@@ -42,7 +59,7 @@ final class OutboxTables {
                 Statement statement = connection.createStatement()) {
             String product =
                     connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
-            boolean mysql = product.contains("mysql") || product.contains("mariadb");
+            boolean mysql = BarrierTable.isMysql(connection);
             statement.execute(
                     """
                     create table if not exists outbox_message (
@@ -89,7 +106,7 @@ final class OutboxTables {
         }
     }
 
-    /// Assigns sequence numbers to the next messages.
+    /// Assigns sequence numbers to the next messages, unless some have one already.
     ///
     /// @param excludedIds the ids of messages to skip
     /// @return the first messages that have a sequence number, in order, including those from
@@ -111,20 +128,22 @@ final class OutboxTables {
         }
     }
 
-    private static List<Row> nextBatch(Connection connection, int max, Set<Long> excludedIds)
+    private List<Row> nextBatch(Connection connection, int max, Set<Long> excludedIds)
             throws SQLException {
         String publisher;
-        long lastSequence;
         // This row lock serializes the instances of the service.
         try (PreparedStatement lock =
                         connection.prepareStatement(
-                                "select name, last_number from outbox_publisher where id = 1 for update");
+                                "select name from outbox_publisher where id = 1 for update");
                 ResultSet found = lock.executeQuery()) {
             if (!found.next()) {
                 throw new SQLException("The row with id 1 is missing from table outbox_publisher");
             }
             publisher = found.getString(1);
-            lastSequence = found.getLong(2);
+        }
+        List<Row> unconfirmed = readSequenced(connection, publisher, max);
+        if (!unconfirmed.isEmpty()) {
+            return unconfirmed;
         }
         List<Long> unsequencedIds = new ArrayList<>();
         try (PreparedStatement query =
@@ -153,12 +172,14 @@ final class OutboxTables {
             }
             try (PreparedStatement update =
                     connection.prepareStatement(
-                            "update outbox_publisher set last_number = ? where id = 1")) {
-                update.setLong(1, lastSequence);
+                            "update outbox_publisher set name = ?, last_number = ? where id = 1")) {
+                update.setString(1, ownName);
+                // A relay of release 0.4.0 counts on from here, far from all numbers in use.
+                update.setLong(2, ThreadLocalRandom.current().nextLong(1L << 60, 1L << 62));
                 update.executeUpdate();
             }
         }
-        return readSequenced(connection, publisher, max);
+        return readSequenced(connection, ownName, max);
     }
 
     private static List<Row> readSequenced(Connection connection, String publisher, int max)
@@ -174,14 +195,20 @@ final class OutboxTables {
                     long id = found.getLong(1);
                     byte[] body = found.getBytes(7);
                     bytes += body.length;
+                    String storedHeaders = found.getString(6);
                     Map<String, String> headers =
-                            new HashMap<>(QueryStringCodec.parse(found.getString(6)));
+                            new HashMap<>(QueryStringCodec.parse(storedHeaders));
+                    // Rows of release 0.4.0 have no id of their own.
+                    String messageId =
+                            Objects.requireNonNullElse(
+                                    headers.remove(ID_HEADER), publisher + "-" + id);
                     rows.add(
                             new Row(
                                     id,
                                     found.getLong(2),
-                                    publisher + "-" + id,
+                                    messageId,
                                     publisher,
+                                    storedHeaders,
                                     new OutboxMessage(
                                             found.getString(3),
                                             found.getString(4),
@@ -196,13 +223,13 @@ final class OutboxTables {
 
     /// Deletes messages that the broker has confirmed.
     void deleteSent(List<Row> rows) throws SQLException {
-        updateEach("delete from outbox_message where id = ?", rows);
+        updateEach("delete from outbox_message where id = ? and headers = ?", rows);
     }
 
     /// Makes returned or rejected messages get a new sequence number, because the old one may be
     /// outside the deduplication window by the time of the retry.
     void resetSequence(List<Row> rows) throws SQLException {
-        updateEach("update outbox_message set number = null where id = ?", rows);
+        updateEach("update outbox_message set number = null where id = ? and headers = ?", rows);
     }
 
     private void updateEach(String sql, List<Row> rows) throws SQLException {
@@ -213,6 +240,7 @@ final class OutboxTables {
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             for (Row row : rows) {
                 statement.setLong(1, row.id);
+                statement.setString(2, row.storedHeaders);
                 statement.addBatch();
             }
             statement.executeBatch();

@@ -62,7 +62,7 @@ public final class Saga {
     public String submit() throws TransactionException {
         fields.put("steps", steps);
         fields.put("payloads", payloads);
-        fields.put("custom_data", MinimalJsonWriter.of(custom));
+        fields.put("custom_data", TransactionClient.JSON.toJson(custom));
         client.callCoordinator("submit", fields);
         return gid;
     }

@@ -1,6 +1,10 @@
 package io.mainstay.transactions.client;
 
-import org.jspecify.annotations.Nullable;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +40,13 @@ public final class TransactionClient {
     /// A node responds within 35 s to a request that waits for a transaction's result.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(45);
 
-    private static final int MAX_ATTEMPTS = 3;
+    static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
+
+    /// Retries of an unavailable node last this long, which covers a leader election.
+    private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
+
+    private static final long RETRY_BACKOFF_MS = 200;
+    private static final int MIN_ATTEMPTS = 3;
     private static final int OK = 200;
     private static final int FAILURE = 409;
     private static final int ONGOING = 425;
@@ -127,6 +137,36 @@ public final class TransactionClient {
         return UUID.randomUUID().toString();
     }
 
+    /// Returns whether the node is cancelling this branch of a TCC transaction, and has registered it
+    /// with this cancel URL and payload. Use it to verify a cancel call from an untrusted client.
+    ///
+    /// @param path the end of the registered URL
+    public boolean isCancelling(Barrier.Call call, String path, String payload)
+            throws TransactionException {
+        URI query = base.resolve("query?" + QueryStringCodec.format(Map.of("gid", call.gid())));
+        JsonObject found =
+                JsonParser.parseString(send("query", request(query).GET().build()))
+                        .getAsJsonObject();
+        if (!(found.get("transaction") instanceof JsonObject transaction)
+                || !text(transaction, "status").equals("aborting")) {
+            return false;
+        }
+        String encoded =
+                Base64.getEncoder().encodeToString(payload.getBytes(StandardCharsets.UTF_8));
+        return found.getAsJsonArray("branches").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .anyMatch(
+                        branch ->
+                                text(branch, "branch_id").equals(call.branch())
+                                        && text(branch, "op").equals("cancel")
+                                        && text(branch, "url").endsWith(path)
+                                        && text(branch, "bin_data").equals(encoded));
+    }
+
+    private static String text(JsonObject fields, String name) {
+        return fields.has(name) ? fields.get(name).getAsString() : "";
+    }
+
     /// Sends a request to the node. Retries if the response is lost, which is safe because all
     /// requests are idempotent.
     ///
@@ -135,30 +175,39 @@ public final class TransactionClient {
     /// @throws TransactionException.Undecided if there is no response, or the transaction is still
     ///     in progress
     String callCoordinator(String call, Map<String, Object> fields) throws TransactionException {
-        HttpRequest request =
+        return send(
+                call,
                 request(base.resolve(call))
-                        .POST(BodyPublishers.ofString(MinimalJsonWriter.of(fields)))
-                        .build();
-        @Nullable IOException lastFailure = null;
-        for (int i = 0; i < MAX_ATTEMPTS; i++) {
+                        .POST(BodyPublishers.ofString(JSON.toJson(fields)))
+                        .build());
+    }
+
+    private String send(String call, HttpRequest request) throws TransactionException {
+        long startNanos = System.nanoTime();
+        for (int attempt = 1; ; attempt++) {
+
             try {
+                if (attempt > 1) {
+                    Thread.sleep(RETRY_BACKOFF_MS);
+                }
                 HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
-                if (response.statusCode() != UNAVAILABLE || i == MAX_ATTEMPTS - 1) {
+                if (response.statusCode() != UNAVAILABLE
+                        || (attempt >= MIN_ATTEMPTS
+                                && System.nanoTime() - startNanos > RETRY_PERIOD.toNanos())) {
                     checkStatus(call, response);
                     return response.body();
                 }
             } catch (IOException e) {
-                lastFailure = e;
+                if (attempt >= MIN_ATTEMPTS) {
+                    throw new TransactionException.Undecided(
+                            base + " did not respond to " + call, e);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new TransactionException.Undecided(
                         "Interrupted while waiting for the node", e);
             }
         }
-        String message = base + " did not respond to " + call;
-        throw lastFailure == null
-                ? new TransactionException.Undecided(message)
-                : new TransactionException.Undecided(message, lastFailure);
     }
 
     private static void checkStatus(String call, HttpResponse<String> response)

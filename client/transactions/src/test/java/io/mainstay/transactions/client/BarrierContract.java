@@ -204,4 +204,14 @@ abstract class BarrierContract {
         assertThatThrownBy(() -> Barrier.of("gid=1&op=action"))
                 .hasMessageContaining("trans_type, gid, branch_id and op are required");
     }
+
+    @Test
+    void gidsThatDifferInCaseAreDistinct() throws SQLException {
+        for (String each : new String[] {gid + "-a", gid + "-A"}) {
+            assertThat(
+                            Barrier.of(new Barrier.Call("saga", each, "01", "action"))
+                                    .run(source, connection -> {}))
+                    .isTrue();
+        }
+    }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +60,7 @@ class OutboxTablesTest {
             Outbox.createTables(database);
             add(database, "three", true);
             List<OutboxTables.Row> again = new OutboxTables(database).nextBatch(10, Set.of());
-            assertThat(sequences(again)).containsExactly(1L, 2L, 3L);
+            assertThat(sequences(again)).containsExactly(1L, 2L);
             assertThat(again.get(0).publisher()).isEqualTo(first.get(0).publisher());
             assertThat(again.get(0).messageId()).isEqualTo(first.get(0).messageId());
 
@@ -67,7 +68,36 @@ class OutboxTablesTest {
             tables.resetSequence(again.subList(1, 2));
             List<OutboxTables.Row> rest = tables.nextBatch(10, Set.of());
             assertThat(sequences(rest)).containsExactly(3L, 4L);
-            assertThat(rest.get(1).messageId()).isEqualTo(again.get(1).messageId());
+            assertThat(rest.get(0).messageId()).isEqualTo(again.get(1).messageId());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void idsDoNotRepeatAfterARestore(TestDatabase.Kind kind) throws Exception {
+        try (TestDatabase started = TestDatabase.start(kind, directory)) {
+            DataSource database = started.source();
+            Outbox.createTables(database);
+            OutboxTables one = new OutboxTables(database);
+            OutboxTables other = new OutboxTables(database);
+            List<OutboxTables.Row> all = new ArrayList<>();
+            for (OutboxTables relay : List.of(one, one, other, one, new OutboxTables(database))) {
+                add(database, "new", true);
+                // A late confirm is for a row that had the same key before the restore.
+                relay.deleteSent(all);
+                all.addAll(relay.nextBatch(10, Set.of()));
+                try (Connection connection = database.getConnection();
+                        var restore = connection.createStatement()) {
+                    restore.execute("drop table outbox_message");
+                    restore.execute("update outbox_publisher set last_number = 0");
+                }
+                Outbox.createTables(database);
+            }
+            assertThat(all).hasSize(5).extracting(OutboxTables.Row::id).containsOnly(1L);
+            assertThat(all).extracting(OutboxTables.Row::messageId).doesNotHaveDuplicates();
+            assertThat(all)
+                    .extracting(row -> row.publisher() + " " + row.sequence())
+                    .doesNotHaveDuplicates();
         }
     }
 
