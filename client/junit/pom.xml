@@ -26,6 +26,8 @@
   </dependencyManagement>
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <!-- Unlike Gson, it activates none of Spring Boot's auto-configurations in the tests of an application. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><optional>true</optional></dependency>
     <!-- Enforces the build order, because the bundled jars are taken from that module's build directory. -->
     <dependency>

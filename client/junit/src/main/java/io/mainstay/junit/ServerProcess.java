@@ -2,6 +2,10 @@ package io.mainstay.junit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,8 +21,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The JVM of a test node, which runs until its standard input is closed.
 record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports) {
@@ -28,7 +30,6 @@ record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports
     private static final String CONFIG = "mainstay-test.yaml";
 
     /// A listener and its port in the ready file.
-    private static final Pattern LISTENER = Pattern.compile("\"([\\w-]+)\":\"[^\"]*:(\\d+)\"");
 
     private static final List<String> FLAGS =
             List.of(
@@ -176,9 +177,15 @@ record ServerProcess(Process process, Path log, SortedMap<String, Integer> ports
             }
             process.waitFor(10, TimeUnit.MILLISECONDS);
         }
-        Matcher listener = LISTENER.matcher(Files.readString(readyFile));
-        while (listener.find()) {
-            ports.put(listener.group(1), Integer.valueOf(listener.group(2)));
+        try (JsonParser json = new JsonFactory().createParser(readyFile.toFile())) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                String address = json.getText();
+                if (token == JsonToken.VALUE_STRING && address.matches(".*:\\d+")) {
+                    ports.put(
+                            json.currentName(),
+                            Integer.valueOf(address.substring(address.lastIndexOf(':') + 1)));
+                }
+            }
         }
     }
 

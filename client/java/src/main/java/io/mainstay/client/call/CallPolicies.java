@@ -97,7 +97,8 @@ public final class CallPolicies implements AutoCloseable {
                 return;
             }
             warned = false;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            // An unreadable response must not end the periodic refresh.
             warnOnce(e.toString());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

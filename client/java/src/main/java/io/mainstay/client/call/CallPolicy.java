@@ -1,13 +1,15 @@
 package io.mainstay.client.call;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The timeouts, retries, bulkhead, circuit breaker and fallback for calls to one service, as
@@ -83,9 +85,10 @@ public record CallPolicy(
                     0,
                     null);
 
-    /// @param json the node's response, a flat object of numbers and strings; missing fields get
+    /// @param response the node's response, a flat object of numbers and strings; missing fields get
     ///     the values of [#NONE]
-    static CallPolicy of(String json) {
+    static CallPolicy of(String response) {
+        JsonObject json = JsonParser.parseString(response).getAsJsonObject();
         return new CallPolicy(
                 number(json, "totalMs"),
                 number(json, "connectMs"),
@@ -108,7 +111,7 @@ public record CallPolicy(
                 fallback(json));
     }
 
-    private static @Nullable Fallback fallback(String json) {
+    private static @Nullable Fallback fallback(JsonObject json) {
         int status = (int) number(json, "fallbackStatus");
         return status == 0
                 ? null
@@ -120,17 +123,15 @@ public record CallPolicy(
                                 StandardCharsets.UTF_8));
     }
 
-    private static long number(String json, String name) {
-        Matcher found = Pattern.compile("\"" + name + "\":(\\d{1,18})").matcher(json);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
+    private static long number(JsonObject json, String name) {
+        return json.get(name) instanceof JsonPrimitive value ? value.getAsLong() : 0;
     }
 
-    private static String string(String json, String name, String defaultValue) {
-        Matcher found = Pattern.compile("\"" + name + "\":\"([^\"]*)\"").matcher(json);
-        return found.find() ? found.group(1) : defaultValue;
+    private static String string(JsonObject json, String name, String defaultValue) {
+        return json.get(name) instanceof JsonPrimitive value ? value.getAsString() : defaultValue;
     }
 
-    private static Set<String> stringSet(String json, String name, Set<String> defaultValue) {
+    private static Set<String> stringSet(JsonObject json, String name, Set<String> defaultValue) {
         String joined = string(json, name, "?");
         return joined.equals("?")
                 ? defaultValue

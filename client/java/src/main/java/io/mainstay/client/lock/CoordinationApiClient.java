@@ -1,11 +1,23 @@
 package io.mainstay.client.lock;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+
 import io.mainstay.client.Credentials;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -13,19 +25,26 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/// HTTP client for the admin API's sessions, locks and counters. The responses are small and have a
-/// known format, so no JSON library is needed.
+/// HTTP client for the admin API's sessions, locks and counters.
 final class CoordinationApiClient {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /// Longer than the max time for which one request waits for a lock.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    /// The timeout of a request that does not wait, and the period in which it is retried. Covers a
+    /// leader election.
+    private static final Duration RETRY_PERIOD = Duration.ofSeconds(15);
+
+    private static final long RETRY_BACKOFF_MS = 200;
+
+    private static final Gson JSON =
+            new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
 
     private final List<URI> nodes;
     private final Credentials credentials;
@@ -52,75 +71,49 @@ final class CoordinationApiClient {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /// Encodes a string as a JSON string literal.
-    static String quoteJson(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (char one : text.toCharArray()) {
-            if (one == '"' || one == '\\' || one < ' ') {
-                quoted.append(String.format("\\u%04x", (int) one));
-            } else {
-                quoted.append(one);
-            }
-        }
-        return quoted.append('"').toString();
-    }
-
-    private static String unescapeJson(String quoted) {
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < quoted.length(); i++) {
-            char one = quoted.charAt(i);
-            if (one != '\\') {
-                text.append(one);
-                continue;
-            }
-            char escaped = quoted.charAt(++i);
-            switch (escaped) {
-                case 'n' -> text.append('\n');
-                case 'r' -> text.append('\r');
-                case 't' -> text.append('\t');
-                case 'b' -> text.append('\b');
-                case 'f' -> text.append('\f');
-                case 'u' -> {
-                    text.append((char) Integer.parseInt(quoted.substring(i + 1, i + 5), 16));
-                    i += 4;
-                }
-                default -> text.append(escaped);
-            }
-        }
-        return text.toString();
+    /// Encodes a request body.
+    static String json(Map<String, ? extends @Nullable Object> fields) {
+        return JSON.toJson(fields);
     }
 
     /// @param status the HTTP status; 0 if the node did not respond
-    record Response(int status, String body) {
+    /// @param wasSent false if no node accepted a connection, so the request had no effect
+    record Response(int status, String body, boolean wasSent) {
 
-        private Matcher field(String name, String value) {
-            Matcher found = Pattern.compile("\"" + name + "\":" + value).matcher(body);
-            if (!found.find()) {
+        Response(int status, String body) {
+            this(status, body, true);
+        }
+
+        /// Returns no fields if the body is no JSON object, such as the error page of a proxy.
+        JsonObject fields() {
+            try {
+                return JsonParser.parseString(body) instanceof JsonObject object
+                        ? object
+                        : new JsonObject();
+            } catch (JsonParseException notJson) {
+                return new JsonObject();
+            }
+        }
+
+        JsonElement field(String name) {
+            JsonElement value = fields().get(name);
+            if (value == null) {
                 throw new LockException(
                         "The node's response lacks the field " + name + ": " + body);
             }
-            return found;
+            return value;
         }
 
         long number(String name) {
-            return Long.parseLong(field(name, "(-?\\d+)").group(1));
+            return field(name).getAsLong();
         }
 
         String string(String name) {
-            return field(name, "\"([^\"]*)\"").group(1);
-        }
-
-        /// Returns the values of all string fields with this name, in order.
-        List<String> strings(String name) {
-            return Pattern.compile("\"" + name + "\":\"((?:[^\"\\\\]|\\\\.)*)\"")
-                    .matcher(body)
-                    .results()
-                    .map(found -> unescapeJson(found.group(1)))
-                    .toList();
+            return field(name).getAsString();
         }
 
         boolean isConflict(String code) {
-            return status == 409 && body.contains("\"" + code + "\"");
+            return status == 409 && new JsonPrimitive(code).equals(fields().get("code"));
         }
 
         /// Whether the failure is transient, so that a retry may succeed.
@@ -136,11 +129,35 @@ final class CoordinationApiClient {
         }
     }
 
-    /// Sends a request and waits for the response. After a retryable failure, the next request goes
-    /// to another node.
+    /// Sends a request to the first node that accepts a connection, and waits for the response.
+    /// After a retryable failure, the next request goes to another node.
     ///
     /// @param timeout the max wait for the response
     Response call(String method, String path, String body, Duration timeout)
+            throws InterruptedException {
+        Response response = callCurrentNode(method, path, body, timeout);
+        for (int tried = 1; tried < nodes.size() && !response.wasSent(); tried++) {
+            response = callCurrentNode(method, path, body, timeout);
+        }
+        return response;
+    }
+
+    /// Sends a request that is safe to repeat, and retries it through a failover.
+    Response callIdempotent(String method, String path, String body) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        for (int attempt = 1; ; attempt++) {
+            Response response = call(method, path, body, RETRY_PERIOD);
+            boolean isOver =
+                    attempt >= nodes.size()
+                            && System.nanoTime() - startNanos > RETRY_PERIOD.toNanos();
+            if (!response.isRetryable() || !response.wasSent() || isOver) {
+                return response;
+            }
+            Thread.sleep(RETRY_BACKOFF_MS);
+        }
+    }
+
+    private Response callCurrentNode(String method, String path, String body, Duration timeout)
             throws InterruptedException {
         int nodeIndex = currentNode.get();
         Response response;
@@ -150,8 +167,10 @@ final class CoordinationApiClient {
                             request(nodeIndex, method, path, body, timeout),
                             BodyHandlers.ofString());
             response = new Response(httpResponse.statusCode(), httpResponse.body());
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            response = new Response(0, e.toString(), false);
         } catch (IOException e) {
-            response = new Response(0, String.valueOf(e.getMessage()));
+            response = new Response(0, e.toString());
         }
         if (response.isRetryable()) {
             currentNode.compareAndSet(nodeIndex, (nodeIndex + 1) % nodes.size());

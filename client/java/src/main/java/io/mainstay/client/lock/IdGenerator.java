@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// cluster. The node assigns this generator time spans of ten seconds. Within a span it generates
 /// up to four million ids per second locally, even if the machine's clock jumps.
 ///
-/// Thread-safe. [#nextSpan] blocks only when the span is exhausted or has expired and a new one
+/// Thread-safe. [#next] blocks only when the span is exhausted or has expired and a new one
 /// must be fetched.
 ///
 /// ```
@@ -23,12 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// ```
 public final class IdGenerator {
 
-    private static final long EPOCH_MS = 1_767_225_600_000L;
     private static final int SEQUENCE_BITS = 12;
     private static final int WORKER_BITS = 10;
     private static final long SPAN_MS = 10_000;
-    private static final int MAX_RETRIES = 20;
-    private static final long RETRY_BACKOFF_MS = 250;
 
     private final CoordinationApiClient api;
 
@@ -36,13 +33,19 @@ public final class IdGenerator {
     private final AtomicLong latest = new AtomicLong();
 
     private final AtomicBoolean prefetching = new AtomicBoolean();
-    private volatile Span span = new Span(0, 0, 0);
+    private volatile Span span = new Span(0, 0, 0, System.nanoTime());
 
     /// The following span, if it has been prefetched.
     private volatile @Nullable Span nextSpan;
 
     /// @param from milliseconds since 2026, inclusive; `until` is exclusive
-    private record Span(long worker, long from, long until) {}
+    private record Span(long worker, long from, long until, long receivedNanos) {
+
+        /// Ignores this machine's wall clock, by which every span could be over already.
+        long nowMs() {
+            return from + (System.nanoTime() - receivedNanos) / 1_000_000;
+        }
+    }
 
     private IdGenerator(CoordinationApiClient api) {
         this.api = api;
@@ -60,9 +63,8 @@ public final class IdGenerator {
     public long next() {
         while (true) {
             Span current = span;
-            long now = System.currentTimeMillis() - EPOCH_MS;
             long previous = latest.get();
-            long candidate = Math.max(previous + 1, Math.max(now, current.from) << SEQUENCE_BITS);
+            long candidate = Math.max(previous + 1, current.nowMs() << SEQUENCE_BITS);
             long ms = candidate >>> SEQUENCE_BITS;
             if (ms >= current.until) {
                 advanceSpan(current);
@@ -98,27 +100,25 @@ public final class IdGenerator {
         if (span == exhausted) {
             Span prefetched = nextSpan;
             nextSpan = null;
-            long now = System.currentTimeMillis() - EPOCH_MS;
-            span = prefetched != null && prefetched.until > now ? prefetched : fetchSpan();
+            span =
+                    prefetched != null && prefetched.until > prefetched.nowMs()
+                            ? prefetched
+                            : fetchSpan();
         }
     }
 
     private Span fetchSpan() {
-        for (int retriesLeft = MAX_RETRIES; ; retriesLeft--) {
-            try {
-                Response response = api.call("POST", "ids", "{\"spanMs\":" + SPAN_MS + "}");
-                if (!response.isRetryable() || retriesLeft == 0) {
-                    response.throwIfFailed();
-                    return new Span(
-                            response.number("worker"),
-                            response.number("fromMs"),
-                            response.number("untilMs"));
-                }
-                Thread.sleep(RETRY_BACKOFF_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new LockException("Interrupted while fetching an id span from the node");
-            }
+        try {
+            Response response = api.callIdempotent("POST", "ids", "{\"spanMs\":" + SPAN_MS + "}");
+            response.throwIfFailed();
+            return new Span(
+                    response.number("worker"),
+                    response.number("fromMs"),
+                    response.number("untilMs"),
+                    System.nanoTime());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LockException("Interrupted while fetching an id span from the node");
         }
     }
 }

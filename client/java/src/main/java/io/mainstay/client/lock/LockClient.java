@@ -1,5 +1,7 @@
 package io.mainstay.client.lock;
 
+import com.google.gson.JsonElement;
+
 import io.mainstay.client.Credentials;
 import io.mainstay.client.lock.CoordinationApiClient.Response;
 
@@ -7,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /// Acquires distributed locks for this process. All locks belong to one session, which a background
 /// thread keeps alive with heartbeats. If the session times out, the node releases its locks, and
@@ -37,6 +41,12 @@ public final class LockClient implements AutoCloseable {
 
     private static final long FOREVER_MS = Long.MAX_VALUE / 4_000_000;
     private static final long RETRY_BACKOFF_MS = 200;
+
+    /// These keep a request below the node's 1 MiB, even if every character is escaped.
+    private static final int MAX_FILTER_KEYS = 10_000;
+
+    private static final int MAX_FILTER_CHARS = 150_000;
+
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(15);
 
     private final CoordinationApiClient api;
@@ -121,14 +131,18 @@ public final class LockClient implements AutoCloseable {
     /// Returns the data of a group's members, in the order in which they joined.
     public List<String> members(String group) throws InterruptedException {
         Response response =
-                api.call(
+                api.callIdempotent(
                         "GET",
                         "groups/"
                                 + CoordinationApiClient.encodeSegment(group)
                                 + "?changedAfter=-1&waitMs=1",
                         "");
         response.throwIfFailed();
-        return response.strings("data");
+        List<String> data = new ArrayList<>();
+        for (JsonElement member : response.field("members").getAsJsonArray()) {
+            data.add(member.getAsJsonObject().get("data").getAsString());
+        }
+        return List.copyOf(data);
     }
 
     /// Adds to a counter and returns its new value. A failed call may still have been applied.
@@ -151,7 +165,7 @@ public final class LockClient implements AutoCloseable {
                 api.call(
                         "POST",
                         "counters/" + CoordinationApiClient.encodeSegment(counter),
-                        "{\"add\":%d,\"least\":%d}".formatted(delta, min));
+                        CoordinationApiClient.json(Map.of("add", delta, "least", min)));
         if (response.isConflict("too-little")) {
             return OptionalLong.empty();
         }
@@ -162,25 +176,34 @@ public final class LockClient implements AutoCloseable {
     /// Adds keys to a Bloom filter, which is created on first use.
     ///
     /// @param expected the expected total number of keys, at most 5 million
-    /// @param keys at most 10,000 per call
+    /// @param keys sent in several requests if they are many
     public void addToFilter(String filter, int expected, Collection<String> keys)
             throws InterruptedException {
-        String all =
-                keys.stream()
-                        .map(CoordinationApiClient::quoteJson)
-                        .collect(Collectors.joining(","));
-        api.call(
-                        "POST",
-                        "filters/" + CoordinationApiClient.encodeSegment(filter),
-                        "{\"expected\":%d,\"add\":[%s]}".formatted(expected, all))
-                .throwIfFailed();
+        String path = "filters/" + CoordinationApiClient.encodeSegment(filter);
+        Iterator<String> remaining = keys.iterator();
+        do {
+            List<String> batch = new ArrayList<>();
+            for (int chars = 0;
+                    chars < MAX_FILTER_CHARS
+                            && batch.size() < MAX_FILTER_KEYS
+                            && remaining.hasNext(); ) {
+                String key = remaining.next();
+                batch.add(key);
+                chars += key.length();
+            }
+            api.callIdempotent(
+                            "POST",
+                            path,
+                            CoordinationApiClient.json(Map.of("expected", expected, "add", batch)))
+                    .throwIfFailed();
+        } while (remaining.hasNext());
     }
 
     /// Whether a key may have been added to a Bloom filter. There are no false negatives and 1 %
     /// false positives.
     public boolean mightContain(String filter, String key) throws InterruptedException {
         Response response =
-                api.call(
+                api.callIdempotent(
                         "GET",
                         "filters/"
                                 + CoordinationApiClient.encodeSegment(filter)
@@ -188,7 +211,7 @@ public final class LockClient implements AutoCloseable {
                                 + CoordinationApiClient.encodeSegment(key),
                         "");
         response.throwIfFailed();
-        return response.body().contains("\"mayHave\":true");
+        return response.field("mayHave").getAsBoolean();
     }
 
     /// Returns a shared cache: one client loads a missing key while the others wait.
@@ -230,14 +253,20 @@ public final class LockClient implements AutoCloseable {
         while (true) {
             long remainingMs = waitMs - (System.nanoTime() - startNanos) / 1_000_000;
             String body =
-                    "{\"session\":\"%s\",\"holder\":\"%s\",\"permits\":%d,\"of\":%d,\"data\":%s,\"waitMs\":%d}"
-                            .formatted(
+                    CoordinationApiClient.json(
+                            Map.of(
+                                    "session",
                                     lockSession.id(),
+                                    "holder",
                                     holder,
+                                    "permits",
                                     permits,
+                                    "of",
                                     of,
-                                    CoordinationApiClient.quoteJson(data),
-                                    Math.max(0, Math.min(remainingMs, MAX_WAIT_PER_REQUEST_MS)));
+                                    "data",
+                                    data,
+                                    "waitMs",
+                                    Math.max(0, Math.min(remainingMs, MAX_WAIT_PER_REQUEST_MS))));
             Response response =
                     api.call("PUT", "locks/" + CoordinationApiClient.encodeSegment(name), body);
             if (response.status() == 200) {

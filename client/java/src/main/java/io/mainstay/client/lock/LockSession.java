@@ -60,7 +60,8 @@ final class LockSession implements AutoCloseable {
             throws InterruptedException {
         long sentNanos = System.nanoTime();
         Response response =
-                api.call("POST", "sessions", "{\"timeoutMs\":" + requestedTimeout.toMillis() + "}");
+                api.callIdempotent(
+                        "POST", "sessions", "{\"timeoutMs\":" + requestedTimeout.toMillis() + "}");
         response.throwIfFailed();
         return new LockSession(
                 api, response.string("session"), response.number("timeoutMs"), sentNanos);

@@ -1,10 +1,17 @@
 package io.mainstay.client.lock;
 
+import com.google.gson.JsonElement;
+
 import io.mainstay.client.lock.CoordinationApiClient.Response;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A cache of strings that are expensive to compute, shared by all processes that use the same
 /// node. One process loads a missing key while the others wait for it.
@@ -19,12 +26,14 @@ import java.time.Duration;
 /// block and are suitable for virtual threads.
 public final class SharedCache {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SharedCache.class);
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
     private static final long WAIT_MS = 10_000;
 
     private final CoordinationApiClient api;
     private final String path;
     private final long ttlMs;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     SharedCache(CoordinationApiClient api, String name, Duration ttl) {
         this.api = api;
@@ -48,35 +57,57 @@ public final class SharedCache {
                 api.call(
                         "POST",
                         path + CoordinationApiClient.encodeSegment(key),
-                        "{\"ttlMs\":%d,\"loadMs\":%d,\"waitMs\":%d}"
-                                .formatted(ttlMs, LOAD_TIMEOUT.toMillis(), WAIT_MS));
+                        CoordinationApiClient.json(
+                                Map.of(
+                                        "ttlMs",
+                                        ttlMs,
+                                        "loadMs",
+                                        LOAD_TIMEOUT.toMillis(),
+                                        "waitMs",
+                                        WAIT_MS)));
         if (response.status() != 200) {
+            warnIfRejected(response);
             return maker.make();
         }
-        if (response.body().startsWith("{\"value\":")) {
-            return response.strings("value").stream().findFirst().orElse(null);
+        JsonElement value = response.fields().get("value");
+        if (value != null) {
+            return value.isJsonNull() ? null : value.getAsString();
         }
         return loadAndStore(key, response.string("load"), maker);
     }
 
+    /// A rejection does not go away, and would otherwise look like a cache that is merely cold.
+    private void warnIfRejected(Response response) {
+        if (response.status() / 100 == 4
+                && response.status() != 409
+                && !hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "The node rejected a request for {}, so the value is not cached: {}",
+                    path,
+                    response.body());
+        }
+    }
+
     private <E extends Exception> @Nullable String loadAndStore(
             String key, String token, Maker<E> maker) throws E, InterruptedException {
-        boolean loaded = false;
+        boolean isStored = false;
         try {
             String value = maker.make();
-            loaded = true;
-            // Ignore the response: the caller has its value even if it is not cached.
-            api.call(
-                    "PUT",
-                    path + CoordinationApiClient.encodeSegment(key),
-                    "{\"value\":%s,\"ttlMs\":%d,\"load\":\"%s\"}"
-                            .formatted(
-                                    value == null ? "null" : CoordinationApiClient.quoteJson(value),
-                                    ttlMs,
-                                    token));
+            Map<String, @Nullable Object> entry =
+                    new HashMap<>(Map.of("ttlMs", ttlMs, "load", token));
+            entry.put("value", value);
+            // The caller has its value even if it is not cached.
+            Response response =
+                    api.call(
+                            "PUT",
+                            path + CoordinationApiClient.encodeSegment(key),
+                            CoordinationApiClient.json(entry));
+            isStored = response.status() == 200;
+            warnIfRejected(response);
             return value;
         } finally {
-            if (!loaded) {
+            // Other clients would wait for this load until it times out.
+            if (!isStored) {
                 api.callUninterruptibly(
                         "DELETE",
                         path + CoordinationApiClient.encodeSegment(key) + "?load=" + token);
@@ -89,6 +120,7 @@ public final class SharedCache {
     /// @throws LockException if the node rejects the request or is unreachable; the old value may
     ///     then still be served
     public void remove(String key) throws InterruptedException {
-        api.call("DELETE", path + CoordinationApiClient.encodeSegment(key), "").throwIfFailed();
+        api.callIdempotent("DELETE", path + CoordinationApiClient.encodeSegment(key), "")
+                .throwIfFailed();
     }
 }

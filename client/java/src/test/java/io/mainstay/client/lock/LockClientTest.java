@@ -75,7 +75,7 @@ class LockClientTest {
                 }
             }
             byte[] body =
-                    "{\"session\":\"s\",\"timeoutMs\":60000,\"token\":7}"
+                    "{\"session\":\"s\",\"timeoutMs\":60000,\"token\":7,\"mayHave\":false}"
                             .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);

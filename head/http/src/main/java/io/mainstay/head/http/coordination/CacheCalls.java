@@ -30,7 +30,7 @@ import java.util.Map;
 final class CacheCalls {
 
     /// A JSON escape can take six bytes per character.
-    private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
+    private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES + (1 << 10);
 
     private static final int SMALL_BODY_BYTES = 1 << 10;
     private static final int DEFAULT_TTL_MS = 600_000;
