@@ -64,16 +64,35 @@ abstract class AbstractLockCommand extends AdminCommand {
     private int run(CliLockSession lock, long token) {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("MAINSTAY_TOKEN_OF_LOCK", Long.toString(token));
-        Process process;
-        try {
-            process = builder.start();
+        try (ProcessTree processes = new ProcessTree(builder)) {
+            return await(lock, processes);
         } catch (IOException cause) {
             throw new CliException(
                     ExitCode.USAGE, "cannot run " + command.getFirst() + ": " + cause.getMessage());
         }
-        lock.onLost(process::destroy);
+    }
+
+    private int await(CliLockSession lock, ProcessTree processes) {
+        lock.onLost(() -> processes.stop(lock.gracePeriod()));
+        // The heartbeats continue while the hook waits, so the lock is held until the work has
+        // ended.
+        Thread onSignal =
+                Thread.ofPlatform()
+                        .name("mainstay-lock-stop")
+                        .unstarted(
+                                () -> {
+                                    processes.terminate();
+                                    lock.awaitClose();
+                                });
+        Runtime.getRuntime().addShutdownHook(onSignal);
         try {
-            int code = process.waitFor();
+            int code =
+                    processes.waitFor(
+                            () ->
+                                    err().println(
+                                                    "Holding lock "
+                                                            + name
+                                                            + " until the program's child processes have exited"));
             if (lock.isLost()) {
                 throw new CliException(
                         ExitCode.FAILED,
@@ -81,9 +100,15 @@ abstract class AbstractLockCommand extends AdminCommand {
             }
             return code;
         } catch (InterruptedException stopped) {
-            process.destroy();
+            processes.stop(lock.gracePeriod());
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(onSignal);
+            } catch (IllegalStateException shuttingDown) {
+                // The hook is running, and ends when the lock is released.
+            }
         }
     }
 }

@@ -36,6 +36,9 @@ final class AddToBloomFilterCommand extends AdminCommand {
 
     private static final int BATCH_SIZE = 5_000;
 
+    /// Keeps a request below the node's 1 MiB, even if every character is escaped.
+    private static final int BATCH_CHARS = 150_000;
+
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the filter.")
     private String name = "";
 
@@ -58,12 +61,15 @@ final class AddToBloomFilterCommand extends AdminCommand {
                 BufferedReader lines =
                         new BufferedReader(
                                 new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                int chars = 0;
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (!line.isBlank()) {
                         batch.add(line.strip());
+                        chars += line.length();
                     }
-                    if (batch.size() == BATCH_SIZE) {
+                    if (batch.size() == BATCH_SIZE || chars >= BATCH_CHARS) {
                         response = add(client, batch);
+                        chars = 0;
                         batch.clear();
                     }
                 }

@@ -7,9 +7,12 @@ import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// A coordination session and the lock that it holds for this process. A background thread sends
 /// heartbeats. The lock is lost when the session expires, or when no heartbeat succeeds within 90%
@@ -25,6 +28,9 @@ final class CliLockSession implements AutoCloseable {
     /// Leaves the program time to exit before the node can grant the lock to another client.
     private static final int DEADLINE_PERCENT_OF_TIMEOUT = 90;
 
+    private static final long RETRY_BACKOFF_MS = 200;
+
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final AdminClient client;
     private final String name;
     private final String path;
@@ -60,9 +66,11 @@ final class CliLockSession implements AutoCloseable {
     private void sendHeartbeats() {
         while (!closed && !lost) {
             long sentNanos = System.nanoTime();
+            long pauseMs = RETRY_BACKOFF_MS;
             try {
                 client.put(sessionPath(), null);
                 lastRenewedNanos = sentNanos;
+                pauseMs = sessionTimeoutMs / HEARTBEATS_PER_TIMEOUT;
             } catch (CliException failure) {
                 if (failure.exitCode() == ExitCode.NOT_FOUND) {
                     markLost();
@@ -70,7 +78,7 @@ final class CliLockSession implements AutoCloseable {
                 }
             }
             try {
-                Thread.sleep(sessionTimeoutMs / HEARTBEATS_PER_TIMEOUT);
+                Thread.sleep(pauseMs);
             } catch (InterruptedException expired) {
                 return;
             }
@@ -95,13 +103,23 @@ final class CliLockSession implements AutoCloseable {
     }
 
     private void markLost() {
-        if (!closed) {
+        if (!closed && !lost) {
             lost = true;
             Runnable callback = lostCallback;
             if (callback != null) {
                 callback.run();
             }
         }
+    }
+
+    /// Returns half of the time between the loss of the lock and the session's earliest expiry.
+    Duration gracePeriod() {
+        return Duration.ofMillis(sessionTimeoutMs * (100L - DEADLINE_PERCENT_OF_TIMEOUT) / 200);
+    }
+
+    /// Waits until [#close] has returned.
+    void awaitClose() {
+        released.join();
     }
 
     boolean isLost() {
@@ -133,6 +151,13 @@ final class CliLockSession implements AutoCloseable {
             try {
                 return ZnodeTreeOptions.number(client.put(path, request), "token");
             } catch (CliException failure) {
+                if (isTransient(failure) && !lost) {
+                    // The same request keeps its place among the waiters, and never acquires twice.
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_BACKOFF_MS));
+                    if (remainingMs > 0) {
+                        continue;
+                    }
+                }
                 // Other conflicts, such as a different number of permits, are not retried.
                 if (!failure.errorCode().equals("busy")) {
                     throw failure;
@@ -151,13 +176,26 @@ final class CliLockSession implements AutoCloseable {
         }
     }
 
+    /// Whether the node is restarting or has no leader at the moment.
+    private static boolean isTransient(CliException failure) {
+        return failure.exitCode() == ExitCode.CANNOT_CONNECT
+                || failure.exitCode() == ExitCode.TIMEOUT
+                || failure.exitCode() == ExitCode.FAILED;
+    }
+
     @Override
     public void close() {
         closed = true;
         heartbeatThread.interrupt();
         deadlineThread.interrupt();
-        if (!lost) {
-            client.delete(sessionPath());
+        try {
+            if (!lost) {
+                client.delete(sessionPath());
+            }
+        } catch (CliException failure) {
+            // The session expires by itself, and the caller needs the program's exit code.
+        } finally {
+            released.complete(true);
         }
     }
 }
