@@ -26,11 +26,8 @@ public enum Feature {
     /// The id of a half message is scoped to its virtual host and user.
     SCOPED_HALF_MESSAGES(FormatLevel.V0_5),
 
-    /// A RocketMQ group commits offsets beside a Kafka group of the same name.
-    SEPARATE_GROUP_OFFSETS(FormatLevel.V0_5),
-
-    /// Persistent instances of authenticated registrations are probed at any address.
-    AUTHENTICATED_PROBES(FormatLevel.V0_5);
+    /// The publisher name of a deduplicated message is scoped to its user.
+    SCOPED_PUBLISHERS(FormatLevel.V0_5);
 
     private final int level;
 

@@ -23,7 +23,7 @@ public interface HalfMessageStore {
                 }
 
                 @Override
-                public void resolve(String id, boolean send, Consumer<Boolean> done) {
+                public void resolve(MessageKey key, boolean send, Consumer<Boolean> done) {
                     done.accept(false);
                 }
             };
@@ -34,16 +34,19 @@ public interface HalfMessageStore {
     /// Returns the store for the publishers whose home is this namespace. Each has its own ids.
     HalfMessageStore in(String namespace);
 
-    /// @param id unique in the namespace
-    /// @param user the publishing user
-    /// @param checkQueue the queue that receives check-back requests for the publisher's group
-    record PreparedMessage(
-            String id, String vhost, String user, String checkQueue, ComposedMessage message) {}
+    /// Identifies a half message in its namespace.
+    ///
+    /// @param id the message id that the publisher chose
+    record MessageKey(String vhost, String user, String id) {}
 
-    /// @param done receives true if the message is stored durably
+    /// @param checkQueue the queue that receives check-back requests for the publisher's group
+    record PreparedMessage(MessageKey key, String checkQueue, ComposedMessage message) {}
+
+    /// @param done receives true if the message is stored durably; false also if another message
+    ///     has its key
     void prepare(PreparedMessage prepared, Consumer<Boolean> done);
 
     /// @param done receives true if the decision is durable; false if the message is unknown here
     ///     or already has the opposite decision
-    void resolve(String id, boolean send, Consumer<Boolean> done);
+    void resolve(MessageKey key, boolean send, Consumer<Boolean> done);
 }

@@ -166,12 +166,17 @@ public final class ClientPublisher {
                 && targets.getFirst().equals(ScheduledDelivery.queue(client.vhost()))) {
             // The messages for all destinations share this queue.
             String scope =
-                    String.join("\0", id.publisher(), message.exchange(), message.routingKey());
+                    String.join(
+                            "\0",
+                            id.unscoped().publisher(),
+                            message.exchange(),
+                            message.routingKey());
             id =
                     new PublishId(
-                            UUID.nameUUIDFromBytes(scope.getBytes(StandardCharsets.UTF_8))
-                                    .toString(),
-                            id.sequence());
+                                    UUID.nameUUIDFromBytes(scope.getBytes(StandardCharsets.UTF_8))
+                                            .toString(),
+                                    id.sequence())
+                            .scopedTo(client.user().name());
         }
         if (id == null && ttlMs == message.ttlMs()) {
             return message;

@@ -71,7 +71,13 @@ public final class HeldPublishHandler<E extends Exception> {
         }
         boolean commit = hasHeader(properties, COMMIT);
         String id = String.valueOf(properties.headers().get(commit ? COMMIT : ROLLBACK));
-        return done -> heldMessages.resolve(id, commit, done);
+        HalfMessageStore.MessageKey key = keyOf(id);
+        return done -> heldMessages.resolve(key, commit, done);
+    }
+
+    private HalfMessageStore.MessageKey keyOf(String id) {
+        return new HalfMessageStore.MessageKey(
+                client.identity().vhost(), client.identity().user().name(), id);
     }
 
     private HalfMessageStore.PreparedMessage toHeldMessage(
@@ -101,9 +107,7 @@ public final class HeldPublishHandler<E extends Exception> {
         byte[] body = new byte[content.bodyBytes()];
         content.copyBody(ByteBuffer.wrap(body));
         return new HalfMessageStore.PreparedMessage(
-                id,
-                client.identity().vhost(),
-                client.identity().user().name(),
+                keyOf(id),
                 String.valueOf(headers.get(HOLD)),
                 new ComposedMessage(
                         content.exchange(),

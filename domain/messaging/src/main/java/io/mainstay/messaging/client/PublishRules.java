@@ -122,7 +122,7 @@ public final class PublishRules<E extends Exception> {
         }
         checkFencingToken(properties.headers());
         try {
-            return PublishId.of(properties.headers());
+            return PublishId.of(properties.headers(), client.identity().user().name());
         } catch (FieldTableException e) {
             throw errors.create(ClientErrors.Kind.INVALID, "invalid message: " + e.getMessage());
         }

@@ -3,6 +3,9 @@ package io.mainstay.messaging.message;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /// The deduplication id of a message: its publisher and sequence number. A queue accepts each id
 /// only once.
@@ -23,16 +26,55 @@ public record PublishId(String publisher, long sequence) {
 
     public static final int MAX_PUBLISHER_BYTES = 255;
 
-    /// Parses the id from the headers. Returns `null` if both headers are absent.
+    /// Starts and ends the digest of the user's name before a publisher name.
+    private static final char SCOPE_MARK = '\u0001';
+
+    private static final int SCOPE_CHARS = 24;
+
+    /// Parses the id from the headers, and [scopes][#scopedTo] it to the user. Returns `null` if both headers are absent.
     ///
     /// @throws FieldTableException if only one of them is present, or one has an invalid value
-    public static @Nullable PublishId of(FieldTable headers) throws FieldTableException {
+    public static @Nullable PublishId of(FieldTable headers, String user)
+            throws FieldTableException {
         Object publisher = headers.get(PUBLISHER_HEADER);
         Object sequence = headers.get(SEQUENCE_HEADER);
         if (publisher == null && sequence == null) {
             return null;
         }
-        return withGapTracking(publisher(publisher), sequence(sequence));
+        return withGapTracking(publisher(publisher), sequence(sequence)).scopedTo(user);
+    }
+
+    /// Returns an id that no other user's equals, although that user chose the same name.
+    public PublishId scopedTo(String user) {
+        boolean fits =
+                publisher.getBytes(StandardCharsets.UTF_8).length
+                        <= MAX_PUBLISHER_BYTES - SCOPE_CHARS;
+        return new PublishId(
+                SCOPE_MARK + digest(user) + SCOPE_MARK + (fits ? publisher : digest(publisher)),
+                sequence);
+    }
+
+    private static String digest(String name) {
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(name.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash, 0, (SCOPE_CHARS - 2) / 2);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JDK has SHA-256", e);
+        }
+    }
+
+    public boolean isScoped() {
+        return tracksGaps()
+                && publisher.length() > SCOPE_CHARS
+                && publisher.charAt(0) == SCOPE_MARK
+                && publisher.charAt(SCOPE_CHARS - 1) == SCOPE_MARK;
+    }
+
+    /// Returns the id as release 0.4.0 stores it, with the name that the client chose.
+    public PublishId unscoped() {
+        return isScoped() ? new PublishId(publisher.substring(SCOPE_CHARS), sequence) : this;
     }
 
     /// @param number not negative

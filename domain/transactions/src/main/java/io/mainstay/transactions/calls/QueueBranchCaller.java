@@ -15,6 +15,7 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
+import io.mainstay.platform.Secrets;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
@@ -71,7 +72,6 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     private final Map<String, CheckReplyQueue> replyQueues = new HashMap<>();
     private final Map<Long, Consumer<PublishOutcome>> unconfirmed = new HashMap<>();
     private long sequence;
-    private long lastCorrelationId;
 
     /// Starts a thread. Call [#expireChecks] periodically.
     public QueueBranchCaller(Platform platform, Messaging messaging) {
@@ -136,7 +136,15 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                         (QualifiedName.of(call.namespace(), call.gid()) + " " + id)
                                                 .getBytes(StandardCharsets.UTF_8))
                                 .toString())
-                .withHeaders(headers.with("gid", call.gid()).with("op", operationName(call)));
+                .withHeaders(
+                        headers.without(HalfMessageTransactions.ID_HEADER)
+                                .with("gid", clientGid(call))
+                                .with("op", operationName(call)));
+    }
+
+    /// The publisher of a half message knows it by its message id.
+    private static String clientGid(BranchCall call) {
+        return call.headers().getOrDefault(HalfMessageTransactions.ID_HEADER, call.gid());
     }
 
     /// Uses the names of dtm, whose barriers the consumers use.
@@ -229,7 +237,8 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                 replyQueues.computeIfAbsent(
                         vhost,
                         name -> new CheckReplyQueue(messaging, session(), name, thread::submit));
-        String id = Long.toString(++lastCorrelationId);
+        // Random, because all senders of a virtual host learn the name of its reply queue.
+        String id = Secrets.text(16);
         pendingChecks.put(
                 id,
                 new PendingCheck(
@@ -250,7 +259,8 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                         .withText(Property.REPLY_TO, queue)
                                         .withText(Property.CORRELATION_ID, id)
                                         .withDeliveryMode(TRANSIENT),
-                                JsonMapper.shared().writeValueAsString(Map.of("gid", call.gid())),
+                                JsonMapper.shared()
+                                        .writeValueAsString(Map.of("gid", clientGid(call))),
                                 call.requestMs(),
                                 result -> {
                                     if (result.kind() != Kind.SUCCESS) {

@@ -121,7 +121,8 @@ public final class TransactionDomain implements Domain {
                 .register(
                         HalfMessageStore.class,
                         new HalfMessageTransactions(
-                                new NamespaceCoordinator(transactions, NamespaceName.DEFAULT)));
+                                new NamespaceCoordinator(transactions, NamespaceName.DEFAULT),
+                                context.placement()));
     }
 
     @Override

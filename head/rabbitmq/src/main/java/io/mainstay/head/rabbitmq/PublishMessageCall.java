@@ -126,7 +126,7 @@ final class PublishMessageCall {
                     "406 PRECONDITION_FAILED - properties and headers have %d bytes, allowed: up to %d"
                             .formatted(bytes, ComposedMessage.MAX_PROPERTIES_BYTES));
         }
-        PublishId id = publishId(properties);
+        PublishId id = publishId(properties, request.caller().name());
         return new ComposedMessage(
                 exchange.name(),
                 MessagePropertiesJson.checkShortString(
@@ -139,10 +139,10 @@ final class PublishMessageCall {
                 id);
     }
 
-    private static @Nullable PublishId publishId(MessageProperties properties)
+    private static @Nullable PublishId publishId(MessageProperties properties, String user)
             throws ManagementApiException {
         try {
-            return PublishId.of(properties.headers());
+            return PublishId.of(properties.headers(), user);
         } catch (FieldTableException e) {
             throw ManagementApiException.badRequest(
                     "406 PRECONDITION_FAILED - invalid message: " + e.getMessage());

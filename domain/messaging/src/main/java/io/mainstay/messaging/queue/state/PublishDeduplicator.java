@@ -58,6 +58,11 @@ final class PublishDeduplicator {
 
     /// Returns whether the queue has already stored the message.
     boolean has(long queue, PublishId id) {
+        // A resend may follow the finalization, before which names were not scoped to their user.
+        return isInWindow(queue, id) || (id.isScoped() && isInWindow(queue, id.unscoped()));
+    }
+
+    private boolean isInWindow(long queue, PublishId id) {
         SequenceWindow window = window(queue, id.publisher());
         return window != null
                 && window.has(id.number())

@@ -43,7 +43,7 @@ final class BatchPublisher {
                                 vhost.name(), Operation.WRITE, item.string("exchange", ""))) {
                             return;
                         }
-                        all.add(parseAndRoute(vhost, item, all.size()));
+                        all.add(parseAndRoute(vhost, item, all.size(), request.principal().name()));
                     }
                     body.rejectUnknownFields();
 
@@ -67,7 +67,8 @@ final class BatchPublisher {
                 });
     }
 
-    private static RoutedMessage parseAndRoute(VhostView vhost, JsonRequestBody body, int index)
+    private static RoutedMessage parseAndRoute(
+            VhostView vhost, JsonRequestBody body, int index, String user)
             throws BadRequestException {
         String name = body.string("exchange", "");
         ExchangeView exchange = vhost.exchange(name);
@@ -78,7 +79,7 @@ final class BatchPublisher {
                             .formatted(name, vhost.name()),
                     "");
         }
-        ComposedMessage message = MessageCalls.parseMessage(exchange, body);
+        ComposedMessage message = MessageCalls.parseMessage(exchange, body, user);
         Set<QueueView> targets = new LinkedHashSet<>();
         vhost.route(exchange, message.routingKey(), message, targets);
         TailQueues.clearIfUnroutable(targets);

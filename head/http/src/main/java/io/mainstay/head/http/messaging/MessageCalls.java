@@ -241,7 +241,8 @@ final class MessageCalls {
                                 "");
                         return;
                     }
-                    ComposedMessage message = parseMessage(exchange, body);
+                    ComposedMessage message =
+                            parseMessage(exchange, body, request.principal().name());
                     if (!BoundUserVhostGuard.of(request, messaging)
                             .authorizePublish(vhost.name(), exchange, message.routingKey())) {
                         return;
@@ -287,7 +288,7 @@ final class MessageCalls {
                         });
     }
 
-    static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body)
+    static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body, String user)
             throws BadRequestException {
         String key = checkShortString("routingKey", body.string("routingKey", ""));
         byte[] payload = decodePayload(body.string("payload", ""), body.string("encoding", "text"));
@@ -306,7 +307,7 @@ final class MessageCalls {
             }
         }
         FieldTable headers = AdminFieldTableJson.fromJson(body.object("headers"));
-        PublishId id = parsePublishId(headers);
+        PublishId id = parsePublishId(headers, user);
         if (!headers.isEmpty()) {
             properties =
                     properties.withHeaders(id == null ? headers : PublishId.stripHeaders(headers));
@@ -331,10 +332,10 @@ final class MessageCalls {
         return new ComposedMessage(exchange.name(), key, properties, payload, ttlMs, id);
     }
 
-    private static @Nullable PublishId parsePublishId(FieldTable headers)
+    private static @Nullable PublishId parsePublishId(FieldTable headers, String user)
             throws BadRequestException {
         try {
-            return PublishId.of(headers);
+            return PublishId.of(headers, user);
         } catch (FieldTableException invalid) {
             throw new BadRequestException(
                     "headers",
