@@ -1,5 +1,6 @@
 package io.mainstay.gateway.filter;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.plan.Clause;
@@ -29,6 +30,12 @@ public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, lon
                 maxConcurrent,
                 maxWaiting,
                 wait);
+    }
+
+    /// Returns this filter with permits that only the namespace's routes share.
+    public BulkheadFilter in(String namespace) {
+        return new BulkheadFilter(
+                QualifiedName.of(namespace, name), maxConcurrent, maxWaiting, waitMs);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.filter;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HttpStatuses;
@@ -15,7 +16,7 @@ import java.util.Set;
 /// and a fallback path responds instead. It reads Resilience4j's settings and has the same
 /// defaults.
 ///
-/// @param name circuit breakers with the same name share their state
+/// @param name circuit breakers with the same name and namespace share their state
 /// @param fallback the gateway path that serves the fallback; `null` to return the error to the
 ///     client
 /// @param statuses the response statuses that count as failures
@@ -26,6 +27,7 @@ import java.util.Set;
 /// @param halfOpenCalls the number of trial calls allowed in the half-open state
 /// @param timeoutMs the time after which a call counts as failed; 0 for no timeout
 public record CircuitBreakerFilter(
+        String namespace,
         String name,
         @Nullable VariableTemplate fallback,
         Set<Integer> statuses,
@@ -61,6 +63,7 @@ public record CircuitBreakerFilter(
         args.rejectUnknown();
         int window = (int) number(settings, SETTINGS, name, "sliding-window-size", 100, 1, 10_000);
         return new CircuitBreakerFilter(
+                NamespaceName.DEFAULT,
                 name,
                 fallback == null
                         ? null
@@ -90,6 +93,20 @@ public record CircuitBreakerFilter(
                                 1,
                                 10_000),
                 duration(settings, TIME_LIMITER_SETTINGS, name, "timeout-duration", 1_000));
+    }
+
+    public CircuitBreakerFilter in(String other) {
+        return new CircuitBreakerFilter(
+                other,
+                name,
+                fallback,
+                statuses,
+                windowSize,
+                minCalls,
+                failurePercent,
+                openMs,
+                halfOpenCalls,
+                timeoutMs);
     }
 
     private static @Nullable String setting(

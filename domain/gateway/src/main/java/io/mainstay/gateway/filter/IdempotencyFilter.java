@@ -82,16 +82,21 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                             + MAX_REQUEST_BODY_BYTES
                             + " bytes");
         }
-        return claimKey(context, key, fingerprint(request, bytes));
+        RequestIdentity sender = RequestIdentity.of(context, header);
+        return claimKey(
+                context,
+                digest(context.routeId() + '\n' + sender.scope() + '\n' + key),
+                fingerprint(request, bytes, sender));
     }
 
-    private static String fingerprint(GatewayRequest request, byte[] body) {
+    private static String fingerprint(GatewayRequest request, byte[] body, RequestIdentity sender) {
         return digest(
                 request.method()
                         + ' '
                         + request.originalTarget()
                         + '\n'
-                        + SignedRequest.digest(body));
+                        + SignedRequest.digest(body)
+                        + sender.otherCookies());
     }
 
     private static String digest(String text) {
@@ -99,14 +104,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
     }
 
     private @Nullable DirectResponse claimKey(
-            FilterContext context, String key, String fingerprint) {
-        // Keys are scoped to the caller.
-        String callerName = context.caller().name();
-        String scope =
-                callerName.isEmpty()
-                        ? String.valueOf(context.request().fields().first("authorization"))
-                        : "caller " + callerName;
-        String id = digest(context.routeId() + '\n' + scope + '\n' + key);
+            FilterContext context, String id, String fingerprint) {
         CompletableFuture<Claim> claim = context.claim();
         if (claim == null) {
             CompletableFuture<Claim> newClaim =
@@ -165,6 +163,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                 context,
                 422,
                 "idempotency-key-reused",
-                "A different request was already sent with this " + header);
+                "A request with another target, body or cookies was already sent with this "
+                        + header);
     }
 }

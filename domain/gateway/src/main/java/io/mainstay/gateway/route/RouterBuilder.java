@@ -1,8 +1,10 @@
 package io.mainstay.gateway.route;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.QuantityParser;
+import io.mainstay.gateway.filter.BulkheadFilter;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CompressFilter;
@@ -373,13 +375,23 @@ public final class RouterBuilder {
         return early;
     }
 
+    /// Routes share a circuit breaker or bulkhead by its name only within their namespace.
+    private static RouteFilter inNamespace(RouteFilter filter, @Nullable RouteDefinition route) {
+        String namespace = route == null ? NamespaceName.DEFAULT : RouteNamespaces.of(route);
+        return switch (filter) {
+            case CircuitBreakerFilter breaker -> breaker.in(namespace);
+            case BulkheadFilter bulkhead -> bulkhead.in(namespace);
+            default -> filter;
+        };
+    }
+
     /// @param route `null` for a default filter
     private @Nullable RouteFilter filter(Clause clause, @Nullable RouteDefinition route) {
         String routeId = route == null ? "" : route.id();
         try {
             return OwnedFilters.includes(clause)
                     ? OwnedFilters.of(clause, route, settings)
-                    : FilterFactory.of(clause, routeId, settings);
+                    : inNamespace(FilterFactory.of(clause, routeId, settings), route);
         } catch (BadClauseException error) {
             addProblem(clause, routeId, error);
             return null;

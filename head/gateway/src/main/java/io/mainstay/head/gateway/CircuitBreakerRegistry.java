@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Holds this node's circuit breakers by name. Thread-safe.
+/// Holds this node's circuit breakers by namespace and name. Thread-safe.
 ///
 /// ```
 /// CLOSED ──too many failures──► OPEN ──wait elapsed──► HALF_OPEN ──trials succeed──► CLOSED
@@ -16,19 +16,25 @@ import java.util.concurrent.ConcurrentHashMap;
 /// ```
 final class CircuitBreakerRegistry {
 
+    private record Key(String namespace, String name) {
+        static Key of(CircuitBreakerFilter filter) {
+            return new Key(filter.namespace(), filter.name());
+        }
+    }
+
     private final Clock clock;
-    private final Map<String, CircuitBreaker> breakers = new ConcurrentHashMap<>();
+    private final Map<Key, CircuitBreaker> breakers = new ConcurrentHashMap<>();
 
     CircuitBreakerRegistry(Clock clock) {
         this.clock = clock;
     }
 
     CircuitBreaker breakerFor(CircuitBreakerFilter filter) {
-        CircuitBreaker existing = breakers.get(filter.name());
+        CircuitBreaker existing = breakers.get(Key.of(filter));
         return existing != null && existing.filter.hasSameThresholds(filter)
                 ? existing
                 : breakers.compute(
-                        filter.name(),
+                        Key.of(filter),
                         (_, old) ->
                                 old != null && old.filter.hasSameThresholds(filter)
                                         ? old
@@ -36,7 +42,7 @@ final class CircuitBreakerRegistry {
     }
 
     BreakerState stateOf(CircuitBreakerFilter filter) {
-        CircuitBreaker breaker = breakers.get(filter.name());
+        CircuitBreaker breaker = breakers.get(Key.of(filter));
         return breaker == null || !breaker.filter.hasSameThresholds(filter)
                 ? BreakerState.CLOSED
                 : breaker.state();

@@ -21,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.DeflaterOutputStream;
@@ -285,6 +286,59 @@ class BodyFiltersTest {
             }
             assertThat(next).isBetween(20, 60);
             assertThat(text(send("GET", "/", ""))).startsWith("GET /");
+        }
+    }
+
+    @Test
+    void idempotencyKeyBelongsToItsSender() throws Exception {
+        AtomicInteger orders = new AtomicInteger();
+        try (ScriptedService service =
+                new ScriptedService(
+                        (head, _, in, out) -> {
+                            in.readNBytes(ScriptedService.length(head));
+                            ScriptedService.write(
+                                    out,
+                                    "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nX-Order: "
+                                            + orders.incrementAndGet()
+                                            + "\r\n\r\n");
+                            return true;
+                        })) {
+            gateway.route("all", service.url(), "IdempotencyKey");
+            for (String credential :
+                    List.of(
+                            "Cookie:LOGIN=",
+                            "Cookie:a=1; JSESSIONID=",
+                            "Authorization:Bearer ",
+                            "X-Api-Key:",
+                            "X-User-Id:")) {
+                String[] parts = credential.split(":", -1);
+                int before = orders.get();
+                for (String user : List.of("ann", "bob", "ann", "bob")) {
+                    var response =
+                            send(
+                                    "POST",
+                                    "/o",
+                                    "a",
+                                    "Idempotency-Key",
+                                    "k",
+                                    parts[0],
+                                    parts[1] + user,
+                                    "X-Request-Id",
+                                    "r" + System.nanoTime());
+                    assertThat(response.headers().firstValue("x-order"))
+                            .contains("" + (before + (user.equals("ann") ? 1 : 2)));
+                }
+            }
+
+            // This cookie may be another user's or a retry's, so neither response is safe.
+            assertThat(
+                            send("POST", "/o", "a", "Idempotency-Key", "k", "Cookie", "x=1")
+                                    .statusCode())
+                    .isEqualTo(200);
+            assertThat(
+                            send("POST", "/o", "a", "Idempotency-Key", "k", "Cookie", "x=2")
+                                    .statusCode())
+                    .isEqualTo(422);
         }
     }
 

@@ -1,0 +1,68 @@
+package io.mainstay.gateway.filter;
+
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
+
+import java.security.cert.X509Certificate;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Identifies the sender of a request, also if only the service authenticates it.
+///
+/// The gateway can only recognize credentials by their names. So a cookie with any other name must
+/// be equal too before a stored response is shared, but does not make the sender another one:
+/// analytics cookies change between retries.
+///
+/// @param scope equal for the requests of one sender
+/// @param otherCookies the cookies that are not in `scope`; empty if the gateway knows the caller
+record RequestIdentity(String scope, String otherCookies) {
+
+    private static final Pattern CREDENTIAL =
+            Pattern.compile(
+                    "auth|token|sess|sid\\b|log(?:in|ged)|user|key|jwt|tenant|account|identity",
+                    Pattern.CASE_INSENSITIVE);
+
+    /// Names that look like credentials, but do not identify a sender or change with each request.
+    private static final Pattern NO_CREDENTIAL =
+            Pattern.compile(
+                    "[cx]srf|captcha|user-agent|^sec-|^authorization$", Pattern.CASE_INSENSITIVE);
+
+    /// @param keyHeader the header with the idempotency key
+    static RequestIdentity of(FilterContext context, String keyHeader) {
+        if (!context.caller().name().isEmpty()) {
+            return new RequestIdentity("caller " + context.caller().name(), "");
+        }
+        GatewayRequest request = context.request();
+        HeaderFields fields = request.fields();
+        SortedSet<String> credentials = new TreeSet<>();
+        SortedSet<String> otherCookies = new TreeSet<>();
+        for (int i = 0; i < fields.size(); i++) {
+            String name = fields.name(i).toLowerCase(Locale.ROOT);
+            if (isCredential(name) && !name.equalsIgnoreCase(keyHeader)) {
+                credentials.add("\nheader " + name + ":" + fields.value(i));
+            }
+        }
+        for (String header : fields.all("cookie")) {
+            for (String cookie : header.split(";", -1)) {
+                (isCredential(cookie.split("=", 2)[0]) ? credentials : otherCookies)
+                        .add("\ncookie " + cookie.strip());
+            }
+        }
+        if (request.certificate() instanceof X509Certificate certificate) {
+            credentials.add(
+                    "\ncertificate "
+                            + certificate.getIssuerX500Principal()
+                            + "#"
+                            + certificate.getSerialNumber());
+        }
+        return new RequestIdentity(
+                fields.first("authorization") + String.join("", credentials),
+                String.join("", otherCookies));
+    }
+
+    private static boolean isCredential(String name) {
+        return CREDENTIAL.matcher(name).find() && !NO_CREDENTIAL.matcher(name).find();
+    }
+}
