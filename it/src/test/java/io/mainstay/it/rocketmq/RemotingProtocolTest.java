@@ -55,6 +55,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -169,6 +170,30 @@ class RemotingProtocolTest {
         assertThat(wire.poll("%DLQ%" + group, 0))
                 .map(StockClients::body)
                 .containsExactly("third failure");
+    }
+
+    @Test
+    void groupKeepsItsOffsetsBesideKafkaMembersOfOtherTopics() throws Exception {
+        for (String protocol : List.of("classic", "consumer")) {
+            String group = "namesake-" + protocol;
+            wire.send("namesake-clicks", "", "click");
+            wire.send("namesake-payments", "", "payment");
+            Map<String, Object> settings = new HashMap<>(kafka("group.id", group));
+            settings.putAll(Map.of("group.protocol", protocol, "auto.offset.reset", "earliest"));
+            try (var member =
+                    new KafkaConsumer<>(
+                            settings, new StringDeserializer(), new StringDeserializer())) {
+                member.subscribe(List.of("namesake-clicks"));
+                assertThat(member.poll(StockClients.TIMEOUT)).isNotEmpty();
+                String queue = "queueId=0&consumerGroup=" + group + "&topic=namesake-";
+
+                wire.succeed(15, queue + "payments&commitOffset=1");
+                assertThat(wire.call(14, queue + "payments").getExtFields())
+                        .containsEntry("offset", "1");
+                assertThat(wire.call(15, queue + "clicks&commitOffset=1").getCode()).isNotZero();
+                member.commitSync();
+            }
+        }
     }
 
     @Test

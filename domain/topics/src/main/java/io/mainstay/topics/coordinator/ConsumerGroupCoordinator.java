@@ -161,6 +161,7 @@ public final class ConsumerGroupCoordinator {
                 new OffsetRequestHandler(
                         namespace,
                         service(),
+                        coordinator.runtime(),
                         events::execute,
                         partitions,
                         shared.meta,

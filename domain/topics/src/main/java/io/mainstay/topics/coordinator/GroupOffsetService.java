@@ -286,21 +286,39 @@ final class GroupOffsetService implements GroupOffsetStore {
                                                 .setCommittedMetadata(next.metadata()));
                     }
                 });
+        OffsetCommitRequestData request =
+                new OffsetCommitRequestData()
+                        .setGroupId(group)
+                        .setTopics(new ArrayList<>(byTopic.values()));
         return offsets.commit(
                         LocalConsumerGroupAdmin.internalContext(ApiKeys.OFFSET_COMMIT),
-                        new OffsetCommitRequestData()
-                                .setGroupId(group)
-                                .setTopics(new ArrayList<>(byTopic.values())))
-                .thenApply(response -> errorOf(group, response));
+                        request.duplicate())
+                .thenCompose(
+                        response ->
+                                switch (GroupOffsetResetter.firstError(response)) {
+                                    // Kafka's members have the group.
+                                    case UNKNOWN_MEMBER_ID ->
+                                            offsets.commitBesideMembers(request, clock.wallMs())
+                                                    .exceptionally(Errors::forException)
+                                                    .thenApply(error -> errorOf(group, error));
+                                    default -> completedFuture(errorOf(group, response));
+                                });
     }
 
     static String errorOf(String group, OffsetCommitResponseData response) {
-        Errors error = GroupOffsetResetter.firstError(response);
+        return errorOf(group, GroupOffsetResetter.firstError(response));
+    }
+
+    private static String errorOf(String group, Errors error) {
         return switch (error) {
             case NONE -> "";
-            case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
+            case NOT_COORDINATOR,
+                    NOT_LEADER_OR_FOLLOWER,
+                    REQUEST_TIMED_OUT,
+                    COORDINATOR_NOT_AVAILABLE,
+                    COORDINATOR_LOAD_IN_PROGRESS ->
                     fail(error.message());
-            case UNKNOWN_MEMBER_ID ->
+            case UNKNOWN_MEMBER_ID, GROUP_SUBSCRIBED_TO_TOPIC ->
                     "Group '%s' is in use by Kafka consumers; use another group".formatted(group);
             default -> error.message();
         };

@@ -30,7 +30,10 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 import java.util.List;
@@ -51,6 +54,7 @@ import java.util.function.Supplier;
 record OffsetRequestHandler(
         String namespace,
         GroupCoordinatorService service,
+        CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime,
         Executor events,
         List<GroupCoordinatorPartition> partitions,
         RaftGroup meta,
@@ -154,6 +158,20 @@ record OffsetRequestHandler(
                         List.of(request.groupId()),
                         () -> service.commitOffsets(context, request, BUFFERS))
                 .thenApply(known -> UnknownPartitionFilter.merge(unknown, known));
+    }
+
+    /// Commits for a client of another protocol while the group has Kafka members. Skips the topics
+    /// that they consume, and then returns `GROUP_SUBSCRIBED_TO_TOPIC`.
+    CompletableFuture<Errors> commitBesideMembers(OffsetCommitRequestData request, long nowMs) {
+        NonMemberCommit commit = new NonMemberCommit(request, topics.get(), nowMs);
+        TopicPartition partition =
+                new TopicPartition(
+                        ConsumerGroupCoordinator.TOPIC, service.partitionFor(request.groupId()));
+        return writes.write(
+                List.of(request.groupId()),
+                () ->
+                        runtime.scheduleWriteOperation(
+                                "commit-beside-members", partition, commit::applyTo));
     }
 
     CompletableFuture<TxnOffsetCommitResponseData> commit(
