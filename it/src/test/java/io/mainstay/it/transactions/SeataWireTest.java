@@ -12,13 +12,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.transactions.SeataWireClient.Call;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +31,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Authentication and phase two on a node with users, with clients that the test controls.
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SeataWireTest {
+
+    /// Runs last, because a second namespace delays phase two for a new RM.
+    private static final int WITH_NAMESPACES = Integer.MAX_VALUE;
 
     // Branch statuses.
     private static final int COMMITTED = 5;
@@ -273,6 +282,7 @@ class SeataWireTest {
     }
 
     @Test
+    @Order(WITH_NAMESPACES)
     void rowLocksAndPhaseTwoStayInTheirNamespace() throws Exception {
         SeataWireClient plain = instance("of-default");
         SeataWireClient tm = tmOfTeam("team", "team-a", "of-team");
@@ -291,6 +301,9 @@ class SeataWireTest {
         tmOfTeam("second", "team-a", "other-of-team");
         SeataWireClient other = connect();
         assertThat(other.registerRm("other-of-team")).isTrue();
+        // Joining a transaction proves its namespace.
+        assertThat(other.lockRows(tmOfTeam("third", "team-a", "caller-of-team").begin(), "items:3"))
+                .isTrue();
         Call call = other.nextCall();
         assertThat(call.xid()).isEqualTo(xid);
         other.respond(call, ROLLED_BACK);
@@ -298,6 +311,35 @@ class SeataWireTest {
     }
 
     @Test
+    @Order(WITH_NAMESPACES)
+    void anRmThatConnectsBeforeItsTmGetsNoPhaseTwoOfAnotherNamespace() throws Exception {
+        SeataWireClient tm = tmOfTeam("early-a", "team-a", "early");
+        SeataWireClient own = connect();
+        assertThat(own.registerRm("early", "early-stock")).isTrue();
+        String xid = tm.begin();
+        own.addBranch(xid, SeataWireClient.TCC, "early-stock");
+        own.close();
+        // This is the RM of team-b's application, which takes the free place.
+        SeataWireClient foreign =
+                Conditions.awaitValue(
+                        "a free place",
+                        Duration.ofMinutes(1),
+                        () -> {
+                            SeataWireClient rm = connect();
+                            return rm.registerRm("early", "early-stock") ? rm : null;
+                        });
+
+        tm.decide(ROLLBACK, xid);
+        assertThat(tm.decision()).as("Rollbacking or RollbackRetrying").isIn(4, 5);
+        assertThat(foreign.registerRm("early", "early-stock"))
+                .as("its next frame is this response")
+                .isTrue();
+        tmOfTeam("early-b", "team-b", "early");
+        assertThatThrownBy(() -> foreign.registerRm("early")).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    @Order(WITH_NAMESPACES)
     void anRmThatCouldBelongToTwoNamespacesIsRejected() throws Exception {
         SeataWireClient rm = instance("twin");
         tmOfTeam("twin", "team-b", "twin");
@@ -307,6 +349,7 @@ class SeataWireTest {
     }
 
     @Test
+    @Order(WITH_NAMESPACES)
     void anRmIsClosedWhenATmOfAnotherNamespaceReplacesTheOneThatAdmittedIt() throws Exception {
         SeataWireClient first = tmOfTeam("first", "team-a", "namesake");
         SeataWireClient rm = connect();
@@ -320,6 +363,7 @@ class SeataWireTest {
     }
 
     @Test
+    @Order(WITH_NAMESPACES)
     void aConnectionIsClosedWhenTheHomeOfItsUserChanges() throws Exception {
         SeataWireClient tm = tmOfTeam("moved", "team-a", "moved");
         asRoot("moved", "{\"home\":\"team-b\"}");

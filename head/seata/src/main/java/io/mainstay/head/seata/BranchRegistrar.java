@@ -60,6 +60,7 @@ final class BranchRegistrar {
                     if (!(outcome instanceof Result.Applied(var transaction))) {
                         done.accept(rejected(outcome));
                     } else if (SagaRecovery.isSaga(transaction.note())) {
+                        client.onBranchAdded().run();
                         done.accept(SeataResponses.branchRegistered(transactions.newNumbers(1)));
                     } else {
                         add(request, client, List.of(), done);
@@ -151,6 +152,7 @@ final class BranchRegistrar {
                 new TransactionBranch(id, request.data(), List.of(), leg, leg),
                 outcome -> {
                     if (outcome instanceof Result.Applied(var owner)) {
+                        client.onBranchAdded().run();
                         countBranch(
                                 client.traffic(),
                                 owner.user(),

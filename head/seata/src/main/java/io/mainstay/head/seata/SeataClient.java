@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /// @param isRestricted whether it is an RM without a token
 /// @param loop the connection's event loop
 /// @param disconnect closes the connection; any thread
+/// @param onBranchAdded notifies the connection that a transaction has accepted its branch; any thread
 record SeataClient(
         String version,
         String application,
@@ -27,6 +28,7 @@ record SeataClient(
         boolean isRestricted,
         ScheduledExecutorService loop,
         Runnable disconnect,
+        Runnable onBranchAdded,
         ClientTraffic traffic) {
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})");

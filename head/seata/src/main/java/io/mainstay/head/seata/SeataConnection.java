@@ -73,6 +73,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
 
     private final SeataNamespaces namespaces;
     private final SeataLogin login;
+    private final RmProbation probation;
     private final Map<Integer, PendingBranchRequest> pendingRequests = new HashMap<>();
     private final @Nullable SeataAddress advertised;
     private final Set<String> ownResources = ConcurrentHashMap.newKeySet();
@@ -94,10 +95,14 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
 
     /// @param advertised `null` if clients know this node by the address that they connected to
     SeataConnection(
-            SeataNamespaces namespaces, SeataLogin login, @Nullable SeataAddress advertised) {
+            SeataNamespaces namespaces,
+            SeataLogin login,
+            RmProbation probation,
+            @Nullable SeataAddress advertised) {
         super(MAX_FRAME_BYTES, LENGTH_AT, LENGTH_BYTES, -(LENGTH_AT + LENGTH_BYTES), 0);
         this.namespaces = namespaces;
         this.login = login;
+        this.probation = probation;
         this.scope = namespaces.in(NamespaceName.DEFAULT);
         this.advertised = advertised;
     }
@@ -136,6 +141,10 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
             flush();
             current.close();
         }
+    }
+
+    boolean isOnProbation() {
+        return probation.isActive();
     }
 
     /// Returns the client's application id, once it has registered.
@@ -298,6 +307,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
                     rejection);
         } else {
             scope = namespaces.in(login.namespace());
+            if (client == null && login.isInferredRm()) {
+                probation.start(register.version());
+            }
             traffic.identify(
                     new ClientIdentity(
                             login.userName(), login.namespace(), "", register.application(), ""));
@@ -317,6 +329,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
                             login.isRestricted(),
                             current.executor(),
                             () -> runOnLoop(this::onShutdown),
+                            probation::end,
                             traffic);
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
@@ -76,6 +77,7 @@ public final class SeataHeadFactory implements HeadFactory {
                 context.services().get(GlobalTransactionCoordinator.class);
         SettingValues settings = context.settings();
         Clock clock = context.platform().clock();
+        AccessControl access = context.services().get(AccessControl.class);
         TmRmPairing pairs = new TmRmPairing();
         Duration interval = Duration.ofMillis(settings.number(SeataSettings.UNDO_LOG_INTERVAL));
         SeataNamespaces namespaces =
@@ -103,6 +105,8 @@ public final class SeataHeadFactory implements HeadFactory {
                                             new SeataLogin(
                                                     context.authenticator(ClientProtocol.SEATA),
                                                     pairs),
+                                            new RmProbation(
+                                                    clock, () -> access.namespaces().size() > 1),
                                             advertised));
             List<Runnable> stops = announce(context, advertised, endpoint);
             Duration tick = interval.compareTo(CLEAN_TICK) < 0 ? interval : CLEAN_TICK;

@@ -41,6 +41,9 @@ final class SeataLogin {
     /// Set while this connection counts as an RM that a TM has admitted.
     private @Nullable Identity rm;
 
+    /// Set if this is an RM that a network rule has admitted.
+    private @Nullable Identity networkRm;
+
     /// The user that `tm` was registered with.
     private @Nullable Principal tmUser;
 
@@ -99,6 +102,9 @@ final class SeataLogin {
             String rejection =
                     onVerdict(new AuthResult.Granted(implicit), register.isRm(), key, remote);
             isImplicit = rejection.isEmpty();
+            if (isImplicit && register.isRm() && !client.hasCertificate()) {
+                networkRm = key;
+            }
             done.accept(rejection);
         } else if (client.hasCertificate()) {
             client.reject(() -> loop.execute(() -> done.accept("its certificate names no user")));
@@ -185,7 +191,19 @@ final class SeataLogin {
         return current == null
                 || !authorize(current)
                 || !current.home().equals(namespace)
-                || (rm != null && tm == null && pairs.hasTmOutside(namespace(), rm));
+                || (inferredRm() instanceof Identity key && pairs.hasTmOutside(namespace(), key));
+    }
+
+    /// Whether this is an RM whose namespace follows only from its address and names.
+    boolean isInferredRm() {
+        return inferredRm() != null;
+    }
+
+    private @Nullable Identity inferredRm() {
+        if (tm != null) {
+            return null;
+        }
+        return rm != null ? rm : networkRm;
     }
 
     /// An RM registers again for each further resource.

@@ -44,8 +44,11 @@ final class SeataResourceRegistry {
         return Set.copyOf(byName.keySet());
     }
 
+    /// Omits those on [probation][RmProbation].
     List<SeataConnection> connections(String resource) {
-        return byName.getOrDefault(resource, List.of());
+        return byName.getOrDefault(resource, List.of()).stream()
+                .filter(each -> !each.isOnProbation())
+                .toList();
     }
 
     /// Selects the connections that may commit or roll back a branch: first the one that registered

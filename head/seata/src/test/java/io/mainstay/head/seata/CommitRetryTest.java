@@ -71,6 +71,7 @@ class CommitRetryTest {
                             false,
                             loop,
                             () -> end.complete("closed"),
+                            () -> {},
                             ClientTraffic.UNTRACKED),
                     response -> end.complete("status " + response[response.length - 1]));
             return end.get();

@@ -46,6 +46,7 @@ class MergedRequestTest {
                             false,
                             loop,
                             () -> {},
+                            () -> {},
                             ClientTraffic.UNTRACKED);
             calls.handle(new SeataRequest.Merged(List.of()), client, responses::add);
         }
