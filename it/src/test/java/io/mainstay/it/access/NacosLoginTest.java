@@ -12,6 +12,7 @@ import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.it.nacos.NamingWatcher;
 import io.mainstay.it.nacos.StockNacosClient;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,6 +91,33 @@ class NacosLoginTest {
         }
         try (var anonymous = StockNacosClient.config(version, node.nacosAddress())) {
             assertThatThrownBy(() -> anonymous.get("secret", "G")).hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    void persistentInstanceOfAUserIsProbedAtAnotherAddress() throws Exception {
+        NamingApi api = new NamingApi(node.nacosAddress());
+        String login = " accessToken=" + node.nacosToken(SecuredNode.ROOT);
+        for (String host : List.of("127.0.0.2", "localhost")) {
+            int port = ReservedPorts.reserve();
+            String instance =
+                    " /v1/ns/instance serviceName=probed ephemeral=false ip="
+                            + host
+                            + " port="
+                            + port
+                            + login;
+            api.ok("POST" + instance);
+            Conditions.await(
+                    "a failed probe",
+                    SecuredNode.DEADLINE,
+                    () -> api.ok("GET" + instance).contains("\"healthy\":false"));
+            try (var _ = new ServerSocket(port, 50, InetAddress.getByName(host))) {
+                Conditions.await(
+                        "a successful probe",
+                        SecuredNode.DEADLINE,
+                        () -> api.ok("GET" + instance).contains("\"healthy\":true"));
+            }
+            api.ok("DELETE" + instance);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.registry.lease;
 
+import io.mainstay.common.outbound.OutboundPolicy;
+
 import java.util.function.Consumer;
 
 /// Checks whether an instance is still running after it stopped sending heartbeats together with
@@ -16,6 +18,13 @@ public interface InstanceProbe {
     /// @param address the address that the instance declares; untrusted
     /// @param from the source IP address of its heartbeats or registration; empty if unknown
     void probe(String address, int port, String from, Consumer<ProbeResult> done);
+
+    /// Like [#probe], for a trusted registration: resolves the host, and connects to any address
+    /// that `policy` allows.
+    default void probeWithin(
+            OutboundPolicy policy, String host, int port, Consumer<ProbeResult> done) {
+        done.accept(ProbeResult.INCONCLUSIVE);
+    }
 
     enum ProbeResult {
         /// The connection succeeded: the process is running.

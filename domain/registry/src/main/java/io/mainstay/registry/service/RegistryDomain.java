@@ -314,7 +314,7 @@ public final class RegistryDomain implements Domain {
                             Type.SWITCH,
                             "registry.probe.enabled",
                             "true",
-                            "Probe instances by opening a TCP connection to their port: persistent Nacos instances, and those without heartbeats while evictions are suspended. Only the source address of the registration or heartbeats is probed."),
+                            "Probe instances by opening a TCP connection to their port: persistent Nacos instances, and those without heartbeats while evictions are suspended. Only the source address of the registration or heartbeats is probed, unless a user has logged in to register a persistent instance."),
                     Setting.of(
                             Type.LIST,
                             TcpProbe.NETWORKS_KEY,

@@ -14,6 +14,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,6 +42,23 @@ record TcpProbe(Threads threads, OutboundPolicy policy, List<IpNetwork> networks
                     address,
                     from);
             done.accept(ProbeResult.INCONCLUSIVE);
+        }
+    }
+
+    @Override
+    public void probeWithin(
+            OutboundPolicy allowed, String host, int port, Consumer<ProbeResult> done) {
+        threads.startVirtual("probe", () -> done.accept(resolveAndConnect(allowed, host, port)));
+    }
+
+    private static ProbeResult resolveAndConnect(OutboundPolicy allowed, String host, int port) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return allowed.rejectionReason(host, address, port, false).isEmpty()
+                    ? connect(address, port)
+                    : ProbeResult.INCONCLUSIVE;
+        } catch (UnknownHostException unresolved) {
+            return ProbeResult.UNREACHABLE;
         }
     }
 

@@ -118,7 +118,11 @@ record BridgedServiceReconciler(
             try {
                 mirror =
                         NacosInstanceMapper.toRegistration(
-                                service, instance, NacosInstanceMapper.BRIDGE_HOLDER, LEASE, "");
+                                service,
+                                instance,
+                                NacosInstanceMapper.BRIDGE_HOLDER,
+                                LEASE,
+                                NacosInstanceMapper.Source.NONE);
             } catch (NacosException invalid) {
                 problems.accept("skipped " + endpoint(instance) + ": " + invalid.getMessage());
                 continue;

@@ -77,7 +77,8 @@ final class ConnectionInstances implements RegistrySessionConnection {
     }
 
     InstanceRegistration toRegistration(NacosServiceName service, NacosInstance instance) {
-        return NacosInstanceMapper.toRegistration(service, instance, session.clientId(), LEASE, "");
+        return NacosInstanceMapper.toRegistration(
+                service, instance, session.clientId(), LEASE, NacosInstanceMapper.Source.NONE);
     }
 
     /// Runs the changes of a service in order, each once this node has its instances, or fails the call.

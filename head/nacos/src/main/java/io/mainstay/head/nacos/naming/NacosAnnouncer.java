@@ -49,7 +49,7 @@ final class NacosAnnouncer implements AddressAnnouncer {
                         instance,
                         NacosInstanceMapper.NODE_HOLDER,
                         SelfRegistration.LEASE,
-                        ""));
+                        NacosInstanceMapper.Source.NONE));
     }
 
     @Override

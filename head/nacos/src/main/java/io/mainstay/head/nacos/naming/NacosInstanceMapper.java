@@ -34,6 +34,9 @@ public final class NacosInstanceMapper {
     /// The address from which a persistent instance was registered, which decides if it is probed.
     static final String SOURCE = "nacos.source";
 
+    /// Present if a user has logged in to register a persistent instance, so any address is probed.
+    static final String AUTHENTICATED = "nacos.authenticated";
+
     private static final String ID = "nacos.instanceId";
 
     /// Needed because the status of an instance that is both disabled and unhealthy is DOWN.
@@ -47,14 +50,20 @@ public final class NacosInstanceMapper {
 
     private NacosInstanceMapper() {}
 
-    /// @param source see [#SOURCE]; ignored unless the lease is persistent
+    /// The sender of a registration, which matters only if the lease is persistent.
+    ///
+    /// @param address see [#SOURCE]
+    public record Source(String address, boolean isAuthenticated) {
+        public static final Source NONE = new Source("", false);
+    }
+
     /// @throws NacosException if the instance exceeds a limit of the registry
     public static InstanceRegistration toRegistration(
             NacosServiceName service,
             NacosInstance instance,
             String holder,
             LeaseTerms lease,
-            String source) {
+            Source source) {
         NacosInstanceAddress address = instance.address();
         InstanceKey key = address.keyIn(service);
         int weight = NacosAttributes.scaleWeight(instance.weight());
@@ -70,7 +79,10 @@ public final class NacosInstanceMapper {
             attributes.put(DISABLED, "true");
         }
         if (lease.isPersistent()) {
-            attributes.put(SOURCE, source);
+            attributes.put(SOURCE, source.address());
+            if (source.isAuthenticated()) {
+                attributes.put(AUTHENTICATED, "true");
+            }
         }
         boolean isSecure = Boolean.parseBoolean(instance.metadata().get(SECURE));
         String vip = key.service().toLowerCase(Locale.ROOT);

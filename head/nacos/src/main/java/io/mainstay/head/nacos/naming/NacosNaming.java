@@ -4,6 +4,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.HeadContext;
@@ -91,7 +92,11 @@ public final class NacosNaming implements AutoCloseable {
         }
         PersistentInstanceProber prober =
                 new PersistentInstanceProber(
-                        clock, registry, catalog, services.get(InstanceProbe.class));
+                        clock,
+                        registry,
+                        catalog,
+                        services.get(InstanceProbe.class),
+                        services.get(OutboundPolicy.class));
         prober.registerCheck(services.get(HealthChecks.class));
         return new NacosNaming(
                 context.platform()

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos.naming;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
@@ -18,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /// Sets the health of persistent instances from TCP probes, for the services that this node leads.
 /// An instance that may not be probed keeps its health, and is reported as a problem. Confined to
@@ -35,6 +37,7 @@ final class PersistentInstanceProber {
     private final RegistryService registry;
     private final NacosServiceCatalog catalog;
     private final InstanceProbe probe;
+    private final OutboundPolicy policy;
     private final Queue<InstanceKey> due = new ArrayDeque<>();
     private long roundNanos;
 
@@ -50,7 +53,9 @@ final class PersistentInstanceProber {
             Clock clock,
             RegistryService registry,
             NacosServiceCatalog catalog,
-            InstanceProbe probe) {
+            InstanceProbe probe,
+            OutboundPolicy policy) {
+        this.policy = policy;
         this.clock = clock;
         this.registry = registry;
         this.catalog = catalog;
@@ -62,7 +67,7 @@ final class PersistentInstanceProber {
         checks.addClusterCheck(
                 "nacos-probe-not-allowed",
                 "Persistent Nacos instances are not health-checked, because their addresses may not be probed",
-                "Register IP addresses and add their networks to registry.probe.networks, or set the health checker of their Nacos cluster to NONE.",
+                "Register them as a user, within the policy for outgoing calls. Otherwise add their networks to registry.probe.networks, or set the health checker of their Nacos cluster to NONE.",
                 () -> probe.equals(InstanceProbe.NONE) ? List.of() : unprobed);
     }
 
@@ -97,14 +102,25 @@ final class PersistentInstanceProber {
             return;
         }
         pending.incrementAndGet();
-        probe.probe(
-                address.ip(),
-                settings.usesInstancePort() ? address.port() : settings.checkPort(),
-                source,
+        int port = settings.usesInstancePort() ? address.port() : settings.checkPort();
+        Consumer<InstanceProbe.ProbeResult> done =
                 result -> {
                     pending.decrementAndGet();
                     if (settings.equals(settingsOf(instance))) {
                         onResult(instance, result);
+                    }
+                };
+        boolean isAuthenticated =
+                instance.attributes().containsKey(NacosInstanceMapper.AUTHENTICATED);
+        probe.probe(
+                address.ip(),
+                port,
+                source,
+                result -> {
+                    if (result == InstanceProbe.ProbeResult.INCONCLUSIVE && isAuthenticated) {
+                        probe.probeWithin(policy, address.ip(), port, done);
+                    } else {
+                        done.accept(result);
                     }
                 });
     }

@@ -31,7 +31,10 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
                         instance,
                         NacosInstanceMapper.UNCONNECTED_HOLDER,
                         lease,
-                        origin.address());
+                        new NacosInstanceMapper.Source(
+                                origin.address(),
+                                !call.principal().name().isEmpty()
+                                        && call.principal().networkClient() == null));
         // If the instance cannot be loaded, the registration fails too, or is provisional.
         registry.load(
                 ReadScope.of(registration.key()),
