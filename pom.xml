@@ -600,7 +600,7 @@
       <build>
         <pluginManagement>
           <plugins>
-            <plugin><artifactId>maven-shade-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+            <plugin><artifactId>maven-shade-plugin</artifactId><version>${shade.plugin.version}</version><configuration><skip>true</skip></configuration></plugin>
           </plugins>
         </pluginManagement>
       </build>
