@@ -284,8 +284,8 @@ class RedisShardFaultsTest {
     }
 
     @Test
-    void upgradedClusterSpreadsAfterFinalize() throws Exception {
-        String release = Release.V0_3_0.classpath();
+    void spreadKeysSurviveAnUpgrade() throws Exception {
+        String release = Release.latest().classpath();
         List<String> flags = List.of(NodeProcess.C1_ONLY_FLAG);
         try (var cluster =
                         new TestCluster<>(
@@ -307,7 +307,6 @@ class RedisShardFaultsTest {
                 node.restart(JavaProcess.sameClasspath());
                 cluster.awaitHealth();
             }
-            assertThat(RedisShards.cli(cluster.node(1), "shards")).contains("keyspace", "settled");
 
             Conditions.await(
                     "finalize",

@@ -3,7 +3,6 @@ package io.mainstay.it.cluster;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
-import static io.mainstay.it.cluster.RegistryShardProbe.metric;
 import static io.mainstay.it.cluster.RegistryShardProbe.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,8 +40,8 @@ class RegistryShardLifecycleTest {
     @TempDir Path directory;
 
     @Test
-    void registrySpreadsAfterAnUpgradeAndSurvivesRestoreAndRecovery() throws Exception {
-        String release = Release.V0_3_0.classpath();
+    void shardsSurviveAnUpgradeARestoreAndARecovery() throws Exception {
+        String release = Release.latest().classpath();
         try (var cluster =
                 new TestCluster<>(
                         directory,
@@ -106,7 +105,6 @@ class RegistryShardLifecycleTest {
                 node.restart(JavaProcess.sameClasspath());
                 cluster.awaitHealth();
             }
-            assertThat(metric(cluster.node(1), "shards")).isZero();
             Conditions.await("finalize", TIMEOUT, () -> cluster.tryCli("finalize").exitCode() == 0);
             awaitSpread(cluster, 8);
             assertThat(count(cluster.node(2), "")).isEqualTo(SERVICES + 1);

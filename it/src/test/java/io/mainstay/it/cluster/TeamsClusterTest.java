@@ -39,7 +39,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Upgrades three nodes with users from 0.2.0, and adds two teams that use the same names as
+/// Upgrades three nodes with users from the latest release, and adds two teams that use the same names as
 /// `default`. Each node then crashes while the teams have sessions and transactions open, and a
 /// backup is restored.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -110,7 +110,7 @@ class TeamsClusterTest {
 
     @Test
     void teamsStayApartThroughAnUpgradeFailoversAndARestore() throws Exception {
-        String released = Release.V0_2_0.classpath();
+        String released = Release.latest().classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         nodes =
                 open(TestCluster.threeVoters(released, directory, hosts, "cluster.replicas=true"))

@@ -176,7 +176,7 @@ class SealedSegmentsTest {
             awaitMetric(node, "journal_segments", segments -> segments <= 6);
             assertRecords(node, 2_500);
             node.kill();
-            assertThatThrownBy(() -> node.restart(released)).hasMessageContaining("in format 6");
+            assertThatThrownBy(() -> node.restart(released)).hasMessageContaining("later release");
         }
     }
 

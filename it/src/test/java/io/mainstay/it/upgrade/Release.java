@@ -11,10 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The releases from which a cluster can be upgraded, and their programs.
+/// The releases whose data must open, and their programs.
 public enum Release {
     V0_2_0("0.2.0", "ee71b888", FormatLevel.TOOLS),
-    V0_3_0("0.3.0", "84f87a79e", FormatLevel.V0_3);
+    V0_3_0("0.3.0", "84f87a79e", FormatLevel.V0_3),
+    V0_4_0("0.4.0", "ef538bd82", FormatLevel.V0_4);
 
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final Path BUILDS = REPOSITORY.resolve(".build/releases");
@@ -28,6 +29,11 @@ public enum Release {
         this.version = version;
         this.commit = commit;
         this.formatLevel = formatLevel;
+    }
+
+    /// Returns the only release from which a cluster can be upgraded node by node.
+    public static Release latest() {
+        return List.of(values()).getLast();
     }
 
     public int formatLevel() {

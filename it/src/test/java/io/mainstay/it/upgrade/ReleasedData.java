@@ -32,7 +32,9 @@ final class ReleasedData {
                     "coordination.max-session-ms=3600000",
                     "transactions.keep-ms=31536000000",
                     "mqtt.max-session-expiry-seconds=4294967295",
-                    "rocketmq-grpc.enabled=true");
+                    "rocketmq-grpc.enabled=true",
+                    "etcd.enabled=true",
+                    "consul.enabled=true");
 
     /// State of one kind.
     interface Content {
@@ -61,12 +63,18 @@ final class ReleasedData {
                     new RocketMqContent(),
                     new SealedContent());
 
+    private static final List<Content> SINCE_0_4_0 =
+            List.of(new KvContent(), new UndecidedMessageContent(), new ScriptContent());
+
     private ReleasedData() {}
 
     private static List<Content> contentOf(Release release) {
         return switch (release) {
             case V0_2_0 -> SINCE_0_2_0;
             case V0_3_0 -> Stream.concat(SINCE_0_2_0.stream(), SINCE_0_3_0.stream()).toList();
+            case V0_4_0 ->
+                    Stream.concat(contentOf(Release.V0_3_0).stream(), SINCE_0_4_0.stream())
+                            .toList();
         };
     }
 

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleasedDataMaker {
 
-    private static final Release RELEASE = List.of(Release.values()).getLast();
+    private static final Release RELEASE = Release.latest();
     private static final Path TARGET = Path.of("src/test/resources" + RELEASE.resource(""));
 
     /// Longer than the interval in which a raft group with new entries takes a snapshot.

@@ -71,6 +71,9 @@ final class ServedNames {
                     "messaging/quotas",
                     "messaging/topic-settings");
 
+    private static final List<String> ROUTES_SINCE_0_4_0 =
+            List.of("kv/keys", "kv/leases", "redis/shards", "messaging/mqtt/sessions");
+
     private static final Pattern METRIC = Pattern.compile("(?m)^(mainstay_\\w+)(\\{.*})? ");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
@@ -81,6 +84,9 @@ final class ServedNames {
         List<String> routes = new ArrayList<>(ROUTES);
         if (release != Release.V0_2_0) {
             routes.addAll(ROUTES_SINCE_0_3_0);
+        }
+        if (release.compareTo(Release.V0_4_0) >= 0) {
+            routes.addAll(ROUTES_SINCE_0_4_0);
         }
         for (String route : routes) {
             addFields("field " + route + " ", clients.get(route), names);

@@ -2,6 +2,7 @@ package io.mainstay.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,7 @@ class UpgradeTest {
                                 FirstReleaseData.Expected.class);
         try (NodeProcess node = NodeProcess.start(directory, settings(groups))) {
             assertThat(Files.readString(directory.resolve("data/identity")))
-                    .startsWith("format=6\n");
+                    .startsWith("format=" + FormatLevel.NEWEST + "\n");
             FirstReleaseData.check(node, expected);
             node.kill();
             node.restart();

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.directory;
 
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -28,7 +29,8 @@ import java.util.zip.CRC32C;
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
 ///     [io.mainstay.kernel.group.engine.DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`,
 ///     and is written only if there is one.
-///     5 is either of them, in a directory with sealed segments. 6 is any of them, in a cluster at format level 6
+///     5 is either of them, in a directory with sealed segments. From 6 on it is any of them, in a cluster
+///     at that [FormatLevel]
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures
 /// @param dataGroups see [RaftGroupsConfig], as for `serviceGroups`
@@ -95,8 +97,6 @@ public record NodeIdentity(
     private static final int FORMAT_WITH_REPLICAS = 4;
 
     private static final int FORMAT_WITH_SEGMENTS = 5;
-
-    private static final int FORMAT_WITH_LEVEL_6 = 6;
 
     /// Orders the updates of the file.
     private static final Object WRITE_LOCK = new Object();
@@ -372,9 +372,10 @@ public record NodeIdentity(
         raiseFormat(disk, FORMAT_WITH_SEGMENTS);
     }
 
-    /// Raises the format of a directory whose logs may have entries of format level 6. Durable on return.
-    public static void markFormatLevel6(Disk disk) throws IOException {
-        raiseFormat(disk, FORMAT_WITH_LEVEL_6);
+    /// Raises the format of a directory whose logs may have entries of this format level, 6 or
+    /// higher. Durable on return.
+    public static void markFormatLevel(Disk disk, int level) throws IOException {
+        raiseFormat(disk, level);
     }
 
     private static void raiseFormat(Disk disk, int format) throws IOException {
@@ -403,7 +404,7 @@ public record NodeIdentity(
                 hasKeyspace);
     }
 
-    /// Replaces the file durably, but keeps the marks of [#markSealedSegments] and [#markFormatLevel6].
+    /// Replaces the file durably, but keeps the marks of [#markSealedSegments] and [#markFormatLevel].
     public void write(Disk disk) throws IOException {
         synchronized (WRITE_LOCK) {
             int stored = exists(disk) ? read(disk).format : format;
@@ -457,13 +458,13 @@ public record NodeIdentity(
         String text = StandardCharsets.UTF_8.decode(bytes).toString();
         try {
             int format = Integer.parseInt(value(text, "format"));
-            if (format > FORMAT_WITH_LEVEL_6) {
+            if (format > FormatLevel.NEWEST) {
                 throw new IOException(
                         source
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
                                 + "; this release reads formats 1 to "
-                                + FORMAT_WITH_LEVEL_6
+                                + FormatLevel.NEWEST
                                 + ": start that release again, or restore a backup");
             }
             verifyChecksum(format, text);

@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.cluster.RestorePart;
 import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -43,7 +44,7 @@ public record PartDirectory(Platform platform, int segmentBytes) {
         try (SegmentedJournal journal = openJournal()) {
             ForceNewCluster.run(platform, journal, dataGroups, remoteGroups.keySet());
         }
-        NodeIdentity.markFormatLevel6(platform.disk());
+        NodeIdentity.markFormatLevel(platform.disk(), FormatLevel.NEWEST);
     }
 
     /// Prepares any other part.
@@ -52,7 +53,7 @@ public record PartDirectory(Platform platform, int segmentBytes) {
                 PROVISIONAL_NODE,
                 NodeIdentity.randomUuid(platform).toString(),
                 NodeIdentity.randomUuid(platform));
-        NodeIdentity.markFormatLevel6(platform.disk());
+        NodeIdentity.markFormatLevel(platform.disk(), FormatLevel.NEWEST);
         RestorePartFile.write(platform.disk(), part);
     }
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.function.IntSupplier;
 
-/// Raises the data directory's format once the cluster has format level 6. Release 0.3.0 would
+/// Raises the data directory's format to the cluster's format level. An earlier release would
 /// otherwise start on it, and stall at the first entry of that level. Thread-safe.
 public final class DirectoryFormatMarker implements AutoCloseable {
 
@@ -21,10 +21,13 @@ public final class DirectoryFormatMarker implements AutoCloseable {
     private final Platform platform;
     private final IntSupplier level;
 
-    /// Guarded by this object, like `isDone`.
+    /// Guarded by this object, like the fields below.
     private Threads.@Nullable Handle writer;
 
-    private boolean isDone;
+    /// The directory's format follows only higher levels than this one.
+    private int markedLevel = FormatLevel.V0_3;
+
+    private boolean isClosed;
 
     public DirectoryFormatMarker(Platform platform, IntSupplier level) {
         this.platform = platform;
@@ -34,26 +37,30 @@ public final class DirectoryFormatMarker implements AutoCloseable {
     /// Marks the directory of a node that starts at that level. Blocks.
     public synchronized void markIfDue() {
         if (takeDue()) {
-            mark();
+            mark(markedLevel);
         }
     }
 
     /// Marks the directory after an upgrade is finalized. Does not block.
     public synchronized void tick() {
         if (takeDue()) {
-            writer = platform.threads().start("mainstay-format", this::mark);
+            int due = markedLevel;
+            writer = platform.threads().start("mainstay-format", () -> mark(due));
         }
     }
 
     private boolean takeDue() {
-        boolean isDue = !isDone && level.getAsInt() >= FormatLevel.V0_4;
-        isDone |= isDue;
-        return isDue;
+        int current = level.getAsInt();
+        if (isClosed || current <= markedLevel) {
+            return false;
+        }
+        markedLevel = current;
+        return true;
     }
 
-    private void mark() {
+    private void mark(int due) {
         try {
-            NodeIdentity.markFormatLevel6(platform.disk());
+            NodeIdentity.markFormatLevel(platform.disk(), due);
         } catch (IOException e) {
             LOG.warn(
                     "Cannot raise the data directory's format; the next start retries: {}",
@@ -63,7 +70,7 @@ public final class DirectoryFormatMarker implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        isDone = true;
+        isClosed = true;
         if (writer != null) {
             writer.close();
         }
