@@ -288,10 +288,14 @@ final class ReadIndex {
     }
 
     /// Confirms another node's leadership if this replica follows it in exactly that term. A
-    /// replica that confirms has not sent a vote for a later term.
+    /// replica that confirms has not sent a vote for a later term. An observer confirms nothing: it
+    /// may have replaced a voter of this node, whose votes it does not know.
     void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
-        boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node);
+        boolean follows =
+                leader.epoch() == request.body().getInt()
+                        && leader.isLeader(node)
+                        && EngineAccess.quorum(client).isVoter();
         outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);
     }
 
