@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Requester;
 import io.mainstay.common.memory.PoolKind;
 
 import org.jspecify.annotations.Nullable;
@@ -63,13 +64,38 @@ public final class CommandBatcher<R> {
             this.term = term;
             this.proposal.onlyInTerm(term);
         }
+
+        void add(Consumer<R> callback, @Nullable Chain chain, RaftGroup group) {
+            if (done.isEmpty()) {
+                proposal.setArrival(group.nanoTime());
+            }
+            done.add(callback);
+            if (chain != null) {
+                chains.add(chain);
+                proposal.addRequester(chain);
+            }
+            if (Requester.current() instanceof Requester requester) {
+                proposal.addRequester(requester);
+            }
+        }
     }
 
     /// A sequence of commands in which each may be applied only if all earlier ones were, such as
     /// those of a client that pipelines its requests. If one is not applied, all later ones are
     /// rejected, along with any command that shares a proposal with them.
-    public static final class Chain {
+    public static final class Chain implements Requester {
         private volatile boolean broken;
+        private volatile boolean isAbandoned;
+
+        /// Reports that the client is gone.
+        public void abandon() {
+            isAbandoned = true;
+        }
+
+        @Override
+        public boolean isGone() {
+            return isAbandoned;
+        }
 
         public boolean isBroken() {
             return broken;
@@ -275,10 +301,7 @@ public final class CommandBatcher<R> {
             large.release(bytes);
             throw e;
         }
-        batch.done.add(done);
-        if (chain != null) {
-            batch.chains.add(chain);
-        }
+        batch.add(done, chain, group);
         synchronized (waiting) {
             waiting.add(batch);
         }
@@ -335,11 +358,8 @@ public final class CommandBatcher<R> {
             Batch<R> open =
                     fits ? last : new Batch<>(mode, term, batch -> newProposal(batch, bytes));
             writer.accept(open.proposal.addInPlace(machine, level, bytes));
-            open.done.add(done);
+            open.add(done, chain, group);
             open.bytes += bytes;
-            if (chain != null) {
-                open.chains.add(chain);
-            }
             if (!fits) {
                 waiting.add(open);
             }

@@ -1,10 +1,13 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Requester;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /// A list of commands that is appended to a raft log as one entry, with one completion callback.
 ///
@@ -47,6 +50,11 @@ public final class Proposal {
 
     /// The payload of a large command, whose head is then the only command.
     private @Nullable LargePayload payload;
+
+    /// When the first command arrived at this node, if it may have waited before the submission.
+    private @Nullable Long arrivalNanos;
+
+    private List<Requester> requesters = List.of();
 
     public Proposal(Durability durability, Completion completion) {
         this(durability, completion, 1024);
@@ -244,6 +252,26 @@ public final class Proposal {
     /// for commands that a leader derives from its memory, which a later term makes stale.
     public void onlyInTerm(int term) {
         requiredTerm = term;
+    }
+
+    void setArrival(long nanos) {
+        arrivalNanos = nanos;
+    }
+
+    public long arrivalOr(long submissionNanos) {
+        return arrivalNanos == null ? submissionNanos : arrivalNanos;
+    }
+
+    void addRequester(Requester requester) {
+        if (requesters.isEmpty()) {
+            requesters = new ArrayList<>();
+        }
+        requesters.add(requester);
+    }
+
+    /// Whether the client of any of its commands is gone.
+    public boolean isAbandoned() {
+        return requesters.stream().anyMatch(Requester::isGone);
     }
 
     /// Whether it may be appended in that term.

@@ -96,6 +96,11 @@ public interface RaftGroup {
         return false;
     }
 
+    /// Returns this node's monotonic time, for [Proposal#setArrival].
+    default long nanoTime() {
+        return 0;
+    }
+
     /// Returns the time by which data is deleted for its age. It is at most [#timeMs]; see
     /// [io.mainstay.platform.Clock#retentionMs].
     default long retentionTimeMs() {
@@ -181,6 +186,11 @@ public interface RaftGroup {
     /// reports the last leader until there is a new one. One volatile read; may be slightly stale.
     default boolean hasLiveLeader() {
         return status().role().hasLeader();
+    }
+
+    /// Returns the leader's node if it is [live][#hasLiveLeader], or else -1.
+    default int liveLeader() {
+        return hasLiveLeader() ? status().leader() : -1;
     }
 
     /// Whether the group has voters on other nodes, so that an entry also costs round trips and

@@ -329,6 +329,9 @@ final class SessionPipeline {
         }
         if (started.size() == 1) {
             chain = new CommandBatcher.Chain();
+            if (isClosed) {
+                chain.abandon();
+            }
         }
         if (!operation.mayBlock) {
             lastSubmittedNumber = operation.number;
@@ -522,6 +525,7 @@ final class SessionPipeline {
 
     void close() {
         isClosed = true;
+        chain.abandon();
         if (started.peekLast() instanceof SessionOperation last
                 && last.ticket != 0
                 && last.outcome == null) {

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Requester;
 import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
@@ -43,6 +44,9 @@ public final class UnaryCall {
     private Runnable onCancel = () -> {};
     private boolean hasSentHeaders;
     private boolean isEnded;
+
+    /// Also read by the raft driver threads.
+    private volatile boolean isCancelled;
 
     private UnaryCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.headers = headers;
@@ -121,7 +125,8 @@ public final class UnaryCall {
 
     private void runSafely(Runnable task) {
         try {
-            task.run();
+            Requester requester = () -> isCancelled;
+            requester.run(task);
         } catch (RuntimeException error) {
             LOG.error("Failed to handle {}", call.getMethodDescriptor().getFullMethodName(), error);
             end(Status.INTERNAL);
@@ -261,6 +266,7 @@ public final class UnaryCall {
         @Override
         public void onCancel() {
             isEnded = true;
+            isCancelled = true;
             timeout.cancel(false);
             onCancel.run();
             responsePermit.close();

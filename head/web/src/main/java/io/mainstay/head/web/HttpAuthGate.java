@@ -108,7 +108,7 @@ public final class HttpAuthGate {
     private static void admit(
             HttpServerRequest request, Handler<Principal> onAuthenticated, Principal user) {
         HttpTrafficMeter.identify(request, user);
-        onAuthenticated.handle(user);
+        HttpRequester.of(request).run(() -> onAuthenticated.handle(user));
     }
 
     private static @Nullable Principal certificateUser(ClientLogin login) {

@@ -1,7 +1,6 @@
 package io.mainstay.head.web;
 
 import io.mainstay.common.memory.MemoryPool;
-import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -9,7 +8,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +33,12 @@ public final class RequestBodyReader {
 
     /// Passes the body to `onBody` on the request's event loop, or sends an error response.
     public static void read(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
-        Channel channel = ((ConnectionBase) request.connection()).channel();
-        read(request, maxBytes, channel.attr(MEMORY).get(), onBody);
+        HttpRequester requester = HttpRequester.of(request);
+        read(
+                request,
+                maxBytes,
+                requester.channel().attr(MEMORY).get(),
+                body -> requester.run(() -> onBody.handle(body)));
     }
 
     static void read(

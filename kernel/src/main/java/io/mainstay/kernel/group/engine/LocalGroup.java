@@ -255,6 +255,16 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     @Override
+    public List<Integer> voters() {
+        return status().voters();
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    @Override
     public Clock clock() {
         return clock;
     }
@@ -507,6 +517,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public boolean hasLiveLeader() {
         return hasLiveLeader && !isFenced();
+    }
+
+    @Override
+    public int liveLeader() {
+        return hasLiveLeader() ? leader : -1;
     }
 
     @Override

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 ///                                  └────────────────────────────┘
 /// ```
 /// The leader accepts a proposal once, and only in the term it was sent for, so a retry is safe.
-/// The outcome is unknown only after a timeout, or if this replica installed a snapshot meanwhile,
-/// which contains no entries.
+/// The outcome is unknown only after a timeout or a [withdrawal][WithdrawalPolicy], or if this
+/// replica installed a snapshot meanwhile, which contains no entries.
 ///
 /// Confined to the driver thread unless noted.
 public final class ProposalForwarder {
@@ -46,6 +46,7 @@ public final class ProposalForwarder {
     private final ProposalTarget group;
     private final ProposalQueue queue;
     private final RaftOutbox outbox;
+    private final WithdrawalPolicy withdrawals;
     private final long maxBytes;
     private final long incarnation;
 
@@ -71,6 +72,7 @@ public final class ProposalForwarder {
         this.group = group;
         this.queue = queue;
         this.outbox = outbox;
+        this.withdrawals = new WithdrawalPolicy(group, outbox);
         this.maxBytes = maxBytes;
         this.incarnation = seed;
         this.lastOutcomeAt = group.clock().nanoTime() - IDLE_NANOS;
@@ -118,6 +120,7 @@ public final class ProposalForwarder {
         long now = group.clock().nanoTime();
         long next = Long.MAX_VALUE;
         int published = publishedTerm;
+        withdrawals.observe(now);
         for (Submission submission : pending.values()) {
             if (submission.sentTerm >= 0
                     && group.rules().isTermOver(submission.sentTerm, published)) {
@@ -130,11 +133,24 @@ public final class ProposalForwarder {
                 continue;
             }
             if (now - submission.nextAt >= 0) {
+                if (withdrawals.reasonToWithdraw(submission.proposal, submission.arrivedAt, now)
+                        instanceof String reason) {
+                    withdraw(submission, reason);
+                    continue;
+                }
                 send(submission, now);
             }
             next = Math.min(next, submission.nextAt - now);
         }
         return Math.max(0, next);
+    }
+
+    private void withdraw(Submission submission, String reason) {
+        complete(
+                submission,
+                submission.lastTerm >= publishedTerm
+                        ? new ProposalOutcome.Unknown(reason)
+                        : new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason));
     }
 
     private void expire(Submission submission) {
@@ -355,6 +371,7 @@ public final class ProposalForwarder {
         final Proposal proposal;
         final long number;
         final boolean freeing;
+        final long arrivedAt;
         long startedAt;
 
         /// The last and the highest number of payload bytes that the leader reported. Driver thread
@@ -378,6 +395,7 @@ public final class ProposalForwarder {
             this.proposal = proposal;
             this.number = number;
             this.freeing = freeing;
+            this.arrivedAt = proposal.arrivalOr(now);
             this.startedAt = now;
             this.nextAt = now;
         }

@@ -6,6 +6,8 @@ import io.mainstay.kernel.group.replica.GroupContext;
 import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.replica.GroupFence;
 
+import java.util.List;
+
 /// The replica to which a [ProposalQueue] belongs, with its view of the leadership. Any thread.
 public interface ProposalTarget extends GroupContext, GroupExecutor, GroupFence {
 
@@ -21,6 +23,9 @@ public interface ProposalTarget extends GroupContext, GroupExecutor, GroupFence 
     /// Returns the term in which this replica accepts proposals, or -1. A new leader accepts none
     /// until it has applied all earlier terms.
     int activeLeaderTerm();
+
+    /// Returns the ids of the nodes with a vote, as far as this replica knows.
+    List<Integer> voters();
 
     /// Returns the highest format level that all nodes of the cluster can read.
     int maxFormatLevel();
