@@ -21,13 +21,13 @@ final class BarrierCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.PUT,
                         "barriers/{barrier}",
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::enterBarrier),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.DELETE,
                         "barriers/{barrier}",
                         CoordinationPermissions.USE_LOCKS,

@@ -36,8 +36,27 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
                 "");
     }
 
+    /// Creates a route whose handler sees every write that was acknowledged before the request.
+    ///
     /// @param path relative to [#PATH]
     AdminRoute route(
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            ResponseType response,
+            CoordinationHandler handler) {
+        return writeRoute(
+                method,
+                path,
+                permission,
+                response,
+                (request, coordination) ->
+                        request.whenCurrent(
+                                coordination::sync, _ -> handler.run(request, coordination)));
+    }
+
+    /// Like [#route], without the read barrier, for a response that only the log or the leader decides.
+    AdminRoute writeRoute(
             HttpMethod method,
             String path,
             AdminPermission permission,

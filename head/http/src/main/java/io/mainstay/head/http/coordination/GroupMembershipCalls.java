@@ -30,13 +30,13 @@ final class GroupMembershipCalls {
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(MembershipGroupJson.class),
                         this::listMembers),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.PUT,
                         "groups/{group}",
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::joinGroup),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.DELETE,
                         "groups/{group}",
                         CoordinationPermissions.USE_LOCKS,

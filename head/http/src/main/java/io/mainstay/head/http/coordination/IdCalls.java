@@ -22,7 +22,7 @@ final class IdCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.POST,
                         "ids",
                         CoordinationPermissions.USE_LOCKS,

@@ -39,19 +39,19 @@ final class LockAndCounterCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.POST,
                         "sessions",
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(OpenedSessionJson.class),
                         this::openSession),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.PUT,
                         "sessions/{session}",
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(EmptyJson.class),
                         this::heartbeat),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.DELETE,
                         "sessions/{session}",
                         CoordinationPermissions.USE_LOCKS,
@@ -69,13 +69,13 @@ final class LockAndCounterCalls {
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(LockJson.class),
                         this::show),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.PUT,
                         "locks/{lock}",
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::acquire),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.DELETE,
                         "locks/{lock}",
                         CoordinationPermissions.USE_LOCKS,
@@ -93,7 +93,7 @@ final class LockAndCounterCalls {
                         CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(CounterJson.class),
                         this::counter),
-                factory.route(
+                factory.writeRoute(
                         HttpMethod.POST,
                         "counters/{counter}",
                         CoordinationPermissions.USE_LOCKS,

@@ -336,6 +336,40 @@ public record AdminRequest(
         return outcome -> loop.runOnContext(ignored -> callback.accept(outcome));
     }
 
+    /// Waits until this node has applied every acknowledged write to some state.
+    public interface Barrier {
+        /// Calls one of the two, on any thread.
+        void await(Runnable onReady, Consumer<String> onFailure);
+    }
+
+    /// Continues on the connection's event loop after a read barrier, or responds with 503. The
+    /// handler may still read the body.
+    public void whenCurrent(Barrier barrier, AdminRoute.RouteHandler then) {
+        Consumer<Runnable> loop = onLoop(Runnable::run);
+        http.pause();
+        barrier.await(
+                () -> loop.accept(() -> resumeWith(then)),
+                _ -> loop.accept(() -> resumeWith(AdminRequest::respondNotCurrent)));
+    }
+
+    private void resumeWith(AdminRoute.RouteHandler handler) {
+        try {
+            handler.run(this);
+        } catch (BadRequestException invalid) {
+            reject(invalid);
+        } finally {
+            http.resume();
+        }
+    }
+
+    private void respondNotCurrent() {
+        respondError(
+                503,
+                "UNAVAILABLE",
+                "this node cannot confirm with a majority that its state is current",
+                "a retry, or another node");
+    }
+
     /// Calls `then` on the connection's event loop, or responds with 503 if the future fails.
     public <T> void whenDone(CompletableFuture<T> future, Consumer<T> then) {
         Consumer<Runnable> loop = onLoop(Runnable::run);
