@@ -151,7 +151,7 @@ class GatewayClusterTest {
                         nodes.getFirst().httpUrl() + "/api/v1/gateway/routes/few",
                         """
                         {"uri": "no://op", "predicates": ["Path=/few"], "filters": [
-                          {"name": "RequestRateLimiter", "args": {"shared": "true", "whenAway": "deny", "keyResolver": "address",
+                          {"name": "RequestRateLimiter", "args": {"keyResolver": "address",
                             "redis-rate-limiter.replenishRate": "1", "redis-rate-limiter.burstCapacity": "1200",
                             "redis-rate-limiter.requestedTokens": "60"}},
                           "Respond=200, ok"]}""");

@@ -17,8 +17,8 @@ public enum Feature {
     /// A document records whether an application published it.
     DOCUMENT_OWNERS(FormatLevel.V0_5),
 
-    /// An `at-least-once` dead letter is kept until it has a route.
-    RETAINED_DEAD_LETTERS(FormatLevel.V0_5),
+    /// Every node can keep the gateway's rate limits for the cluster.
+    SHARED_RATE_LIMITS(FormatLevel.V0_5),
 
     /// The limits of a Redis script grow with the smallest heap.
     SCALED_SCRIPT_LIMITS(FormatLevel.V0_5),

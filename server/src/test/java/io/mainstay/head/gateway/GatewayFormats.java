@@ -21,11 +21,6 @@ public final class GatewayFormats {
     public static final List<GoldenFormat<?>> ALL =
             List.of(
                     GoldenFormat.of(
-                            "stored/gateway-bucket",
-                            ZnodeTokenBucketStore.Bucket.class,
-                            bucket -> ByteBuffer.wrap(bucket.bytes()),
-                            bytes -> ZnodeTokenBucketStore.Bucket.of(bytes.array())),
-                    GoldenFormat.of(
                                     "stored/gateway-idempotency",
                                     IdempotencyEntry.class,
                                     GatewayFormats::encode,

@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// The state of one request as it passes through the filters of its route. Owned by the
 /// connection's event loop.
@@ -143,6 +144,23 @@ public final class FilterContext {
             counters = new HashMap<>(4);
         }
         return routeId + '\n' + kind + '\n' + counters.merge(kind, 1, Integer::sum) + '\n';
+    }
+
+    /// Counts the request against a limit of the cluster, once for each filter.
+    ///
+    /// @return `null` if the filter must [wait][#await]; its next call gets the outcome
+    SharedRateLimiter.@Nullable Outcome takeShared(
+            RouteFilter filter, Supplier<String> key, RateLimit limit) {
+        if (takeState(filter) instanceof CompletableFuture<?> awaitedOutcome) {
+            return (SharedRateLimiter.Outcome) awaitedOutcome.join();
+        }
+        var outcome = services.sharedRateLimiter().take(key.get(), limit);
+        if (outcome.isDone()) {
+            return outcome.join();
+        }
+        setState(filter, outcome);
+        await(outcome);
+        return null;
     }
 
     FilterLookups lookups() {

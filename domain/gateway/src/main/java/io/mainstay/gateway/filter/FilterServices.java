@@ -5,7 +5,7 @@ import io.mainstay.gateway.token.TokenValidator;
 /// The node-wide services that filters use across requests. Thread-safe.
 public record FilterServices(
         LocalRateLimiter rateLimiter,
-        TokenLeaseCache leases,
+        SharedRateLimiter sharedRateLimiter,
         TokenValidator tokenValidator,
         IdempotencyStore idempotencyStore,
         BulkheadRegistry bulkheads) {}

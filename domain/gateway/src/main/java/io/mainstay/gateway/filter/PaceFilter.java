@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// The `Pace=10, 50` filter: a leaky bucket that forwards ten evenly spaced requests per second and
-/// queues up to fifty. Each node limits independently.
+/// queues up to fifty.
 ///
 /// @param key extracts the key of callers that are paced separately; `null` if all share one bucket
 record PaceFilter(
@@ -32,16 +32,20 @@ record PaceFilter(
 
     @Override
     public @Nullable DirectResponse before(FilterContext context) {
-        if (context.state(this) != null) {
+        if (context.state(this) instanceof Boolean) {
             // The request has already waited for its slot.
             return null;
         }
         String caller = key == null ? "" : key.apply(context.request());
-        long waitMs =
-                context.services()
-                        .rateLimiter()
-                        .reserveSlot(context.nextCounter("pace") + caller, rate, maxWaiting);
-        if (waitMs < 0) {
+        SharedRateLimiter.Outcome outcome =
+                context.takeShared(
+                        this,
+                        () -> context.nextCounter("pace") + caller,
+                        new RateLimit.LeakyBucket(rate, maxWaiting));
+        if (outcome == null) {
+            return null;
+        }
+        if (!outcome.decision().allowed()) {
             return DirectResponse.error(
                             429,
                             "rate-limit",
@@ -50,11 +54,12 @@ record PaceFilter(
                             context.routeId())
                     .withHeader("Retry-After", "1");
         }
+        long waitMs = outcome.decision().waitMs();
         if (waitMs > 0) {
             CompletableFuture<Boolean> slot =
                     new CompletableFuture<Boolean>()
                             .completeOnTimeout(true, waitMs, TimeUnit.MILLISECONDS);
-            context.setState(this, slot);
+            context.setState(this, true);
             context.await(slot);
         }
         return null;

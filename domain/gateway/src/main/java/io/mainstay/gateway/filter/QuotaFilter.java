@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Function;
 
 /// The `Quota=1000, 1h, header:X-User` filter: limits each caller's requests within a sliding
-/// window. Each node counts independently.
+/// window.
 ///
 /// @param key extracts the caller's key; all callers without a key share one quota
 record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nullable String> key)
@@ -34,13 +34,15 @@ record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nu
     @Override
     public @Nullable DirectResponse before(FilterContext context) {
         String caller = key.apply(context.request());
-        Decision decision =
-                context.services()
-                        .rateLimiter()
-                        .countInWindow(
-                                context.nextCounter("quota " + windowMs) + caller,
-                                maxRequests,
-                                windowMs);
+        SharedRateLimiter.Outcome outcome =
+                context.takeShared(
+                        this,
+                        () -> context.nextCounter("quota " + windowMs) + caller,
+                        new RateLimit.SlidingWindow(maxRequests, windowMs));
+        if (outcome == null) {
+            return null;
+        }
+        Decision decision = outcome.decision();
         long resetSeconds = (decision.waitMs() + 999) / 1_000;
         RateLimitHeaders.add(
                 context.extraResponseHeaders(),

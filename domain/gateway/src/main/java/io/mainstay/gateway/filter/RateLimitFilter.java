@@ -95,7 +95,7 @@ final class RateLimitFilter implements RouteFilter {
                         "emptyKeyStatus",
                         settings.text(settingsPrefix + "empty-key-status-code", "403"));
         args.flag("throwOnLimit", false);
-        this.shared = args.flag("shared", false);
+        this.shared = args.flag("shared", true);
         this.whenUnavailable = args.text("whenAway", "local").toLowerCase(Locale.ROOT);
         if (!List.of("local", "allow", "deny").contains(whenUnavailable)) {
             throw args.invalid("whenAway", whenUnavailable, "local, allow, deny");
@@ -151,33 +151,25 @@ final class RateLimitFilter implements RouteFilter {
                             context.routeId())
                     : null;
         }
-        String bucket = context.routeId() + '\n' + caller;
-        if (!context.isFirstLimiter(this)) {
-            bucket += "\n" + rate + "/" + burst + "/" + tokens;
+        String suffix =
+                context.isFirstLimiter(this) ? "" : "\n" + rate + "/" + burst + "/" + tokens;
+        String bucket = context.routeId() + '\n' + caller + suffix;
+        RateLimit limit = new RateLimit.TokenBucket(rate, burst, tokens);
+        if (!shared) {
+            return respond(context, context.services().rateLimiter().take(bucket, limit));
         }
-        if (shared) {
-            TokenLeaseCache leases = context.services().leases();
-            TokenLeaseCache.Lease lease = leases.leaseFor(bucket);
-            switch (leases.take(lease, bucket, rate, burst, tokens)) {
-                case TAKEN -> {
-                    return null;
-                }
-                case PENDING -> {
-                    context.await(lease.pendingRequest());
-                    return null;
-                }
-                case EMPTY -> {
-                    return tooManyRequests(context, 1);
-                }
-                case UNAVAILABLE -> {
-                    if (!whenUnavailable.equals("local")) {
-                        return whenUnavailable.equals("allow") ? null : tooManyRequests(context, 1);
-                    }
-                }
-            }
+        SharedRateLimiter.Outcome outcome = context.takeShared(this, () -> bucket, limit);
+        if (outcome == null) {
+            return null;
         }
-        LocalRateLimiter.Decision decision =
-                context.services().rateLimiter().takeTokens(bucket, rate, burst, tokens);
+        if (outcome.isFallback() && !whenUnavailable.equals("local")) {
+            return whenUnavailable.equals("allow") ? null : tooManyRequests(context, 1);
+        }
+        return respond(context, outcome.decision());
+    }
+
+    private @Nullable DirectResponse respond(
+            FilterContext context, LocalRateLimiter.Decision decision) {
         if (includeHeaders) {
             context.extraResponseHeaders()
                     .add(remainingHeader, Long.toString(decision.remaining()));

@@ -10,15 +10,14 @@ import io.mainstay.gateway.filter.IdempotencyStore;
 import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.RequestBodyAccess;
 import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.SharedRateLimiter;
 import io.mainstay.gateway.filter.StaticFilesFilter;
-import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.script.GatewayScript;
 import io.mainstay.gateway.token.TokenVerdict;
-import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -115,10 +114,7 @@ public record RouteExplanation(
                         route.id(),
                         new FilterServices(
                                 rateLimiter,
-                                new TokenLeaseCache(
-                                        (_, _, _, requested) ->
-                                                CompletableFuture.completedFuture(requested),
-                                        fixedClock(request.nowMs())),
+                                SharedRateLimiter.of(rateLimiter),
                                 (_, _, _) ->
                                         new TokenVerdict.Valid(new Caller("somebody", Map.of())),
                                 NO_OP_IDEMPOTENCY_STORE,
@@ -188,20 +184,6 @@ public record RouteExplanation(
         lines.add("status " + response.status());
         response.fields().forEach((name, value) -> lines.add(name + ": " + value));
         return lines;
-    }
-
-    private static Clock fixedClock(long nowMs) {
-        return new Clock() {
-            @Override
-            public long wallMs() {
-                return nowMs;
-            }
-
-            @Override
-            public long nanoTime() {
-                return nowMs * 1_000_000;
-            }
-        };
     }
 
     private static List<NearMatch> nearMatches(

@@ -10,6 +10,7 @@ import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayStats;
+import io.mainstay.gateway.filter.SharedRateLimiter;
 import io.mainstay.gateway.state.GatewayMachine;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -17,6 +18,7 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -114,6 +116,15 @@ public final class GatewayDomain implements Domain {
                 GatewayService.open(context.platform().threads(), groups.meta(), machine);
         service = started;
         context.services().register(Gateway.class, started);
+        RaftGroup meta = groups.meta();
+        context.services()
+                .register(
+                        SharedRateLimiter.class,
+                        new ClusterRateLimiter(
+                                context.services().get(PeerRpc.class),
+                                meta::liveLeader,
+                                context.placement(),
+                                context.platform().clock()));
         GatewayStatsService stats =
                 new GatewayStatsService(
                         started::router,

@@ -24,10 +24,16 @@ class LocalRateLimiterTest {
                         }
                     });
 
+    private long reserveSlot(String key, long rate, long maxWaiting) {
+        var decision = limits.take(key, new RateLimit.LeakyBucket(rate, maxWaiting));
+        return decision.allowed() ? decision.waitMs() : -1;
+    }
+
     private int countAllowed(int requests) {
         int allowed = 0;
         for (int i = 0; i < requests; i++) {
-            allowed += limits.countInWindow("ann", 100, 60_000).allowed() ? 1 : 0;
+            allowed +=
+                    limits.take("ann", new RateLimit.SlidingWindow(100, 60_000)).allowed() ? 1 : 0;
         }
         return allowed;
     }
@@ -44,20 +50,22 @@ class LocalRateLimiterTest {
         assertThat(countAllowed(200)).as("half of it later").isBetween(45, 52);
         nowMs += 120_000;
         assertThat(countAllowed(200)).isEqualTo(100);
-        assertThat(limits.countInWindow("ann", 100, 60_000).waitMs()).isPositive();
-        assertThat(limits.countInWindow("bob", 100, 60_000).remaining()).isEqualTo(99);
+        assertThat(limits.take("ann", new RateLimit.SlidingWindow(100, 60_000)).waitMs())
+                .isPositive();
+        assertThat(limits.take("bob", new RateLimit.SlidingWindow(100, 60_000)).remaining())
+                .isEqualTo(99);
     }
 
     @Test
     void leakyBucketSpacesRequestsEvenly() {
         for (int i = 0; i <= 5; i++) {
-            assertThat(limits.reserveSlot("all", 10, 5)).isEqualTo(i * 100L);
+            assertThat(reserveSlot("all", 10, 5)).isEqualTo(i * 100L);
         }
-        assertThat(limits.reserveSlot("all", 10, 5)).isEqualTo(-1);
+        assertThat(reserveSlot("all", 10, 5)).isEqualTo(-1);
         nowMs += 100;
-        assertThat(limits.reserveSlot("all", 10, 5)).isEqualTo(500);
+        assertThat(reserveSlot("all", 10, 5)).isEqualTo(500);
         nowMs += 10_000;
-        assertThat(limits.reserveSlot("all", 10, 5)).isZero();
+        assertThat(reserveSlot("all", 10, 5)).isZero();
     }
 
     @Test
@@ -65,7 +73,7 @@ class LocalRateLimiterTest {
         int delayed = 0;
         for (int caller = 0; caller < 510_000; caller++) {
             nowMs++;
-            delayed += limits.reserveSlot("caller " + caller, 1, 0) == 0 ? 0 : 1;
+            delayed += reserveSlot("caller " + caller, 1, 0) == 0 ? 0 : 1;
         }
         assertThat(delayed).isZero();
     }

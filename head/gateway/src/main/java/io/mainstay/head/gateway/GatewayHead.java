@@ -9,8 +9,8 @@ import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.filter.SharedRateLimiter;
 import io.mainstay.gateway.filter.TokenFilter;
-import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -72,10 +72,7 @@ final class GatewayHead implements Head {
                         createBalancer(context),
                         new FilterServices(
                                 new LocalRateLimiter(clock),
-                                new TokenLeaseCache(
-                                        new ZnodeTokenBucketStore(
-                                                context.services().get(Coordination.class), clock),
-                                        clock),
+                                context.services().get(SharedRateLimiter.class),
                                 new JwtTokenValidator(jwks),
                                 new ZnodeIdempotencyStore(
                                         context.services().get(Coordination.class), clock),

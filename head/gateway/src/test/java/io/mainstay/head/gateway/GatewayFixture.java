@@ -11,8 +11,7 @@ import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.IdempotencyStore;
 import io.mainstay.gateway.filter.LocalRateLimiter;
-import io.mainstay.gateway.filter.SharedTokenBuckets;
-import io.mainstay.gateway.filter.TokenLeaseCache;
+import io.mainstay.gateway.filter.SharedRateLimiter;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -95,17 +94,17 @@ final class GatewayFixture implements AutoCloseable {
         Platform platform = RealPlatform.at(directory);
         var clock = platform.clock();
         JwksCache keys = JwksCache.of((url, _) -> download(url), platform);
+        LocalRateLimiter counts = new LocalRateLimiter(clock);
         GatewayResources shared =
                 new GatewayResources(
                         new Routes(),
                         new UpstreamLoadBalancer((_, name) -> services.get(name), "near", clock),
                         new FilterServices(
                                 new LocalRateLimiter(clock),
-                                new TokenLeaseCache(
-                                        (_, _, _, _) ->
-                                                CompletableFuture.completedFuture(
-                                                        SharedTokenBuckets.UNAVAILABLE),
-                                        clock),
+                                (key, limit) ->
+                                        CompletableFuture.completedFuture(
+                                                new SharedRateLimiter.Outcome(
+                                                        counts.take(key, limit), true)),
                                 new JwtTokenValidator(keys),
                                 replies,
                                 new BulkheadRegistry()),

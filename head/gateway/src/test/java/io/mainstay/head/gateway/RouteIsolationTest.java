@@ -331,11 +331,6 @@ class RouteIsolationTest {
     }
 
     @Test
-    void aSharedBucketIsStoredUntilItIsFullAgain() {
-        assertThat(ZnodeTokenBucketStore.ttlMs(1, 86_400)).isGreaterThan(86_400_000);
-    }
-
-    @Test
     void matchTrailingSlashIsHonoured() throws IOException {
         load(
                 """
