@@ -132,6 +132,11 @@ class ReferencePagesTest {
     }
 
     @Test
+    void theDiscardsPageIsUpToDate() throws IOException {
+        isUpToDate("reference/discards.md", DiscardsReferencePage.render());
+    }
+
+    @Test
     void theMemoryPageIsUpToDate() throws IOException {
         isUpToDate("reference/memory.md", MemoryReferencePage.render());
     }

@@ -1,6 +1,7 @@
 package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -125,6 +126,51 @@ class ConcurrentBootstrapTest {
         }
         assertThat(clusterViews()).hasSize(1);
         awaitVoters();
+    }
+
+    /// Starts and stops a node as a package does at its installation.
+    private void runAlone(int number, boolean storesData) throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("" + number))) {
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(200);
+            if (storesData) {
+                assertThat(RedisProbe.call(node, "SET owner " + number)).isEqualTo("OK");
+            }
+            assertThat(node.terminate()).isTrue();
+        }
+    }
+
+    @Test
+    void idleNodesThatRanAloneFormOneCluster() throws Exception {
+        for (int number = 0; number < 3; number++) {
+            runAlone(number, false);
+        }
+        startAll();
+    }
+
+    @Test
+    void idleNodesJoinTheOneThatHasData() throws Exception {
+        for (int number = 0; number < 3; number++) {
+            runAlone(number, number == 1);
+        }
+        startAll();
+        assertThat(RedisProbe.call(nodes.getFirst(), "GET owner")).isEqualTo("1");
+    }
+
+    @Test
+    void secondNodeWithDataRefusesToStart() throws Exception {
+        runAlone(0, true);
+        runAlone(1, true);
+        Path data = directory.resolve("1/data");
+        Path aside = Files.move(data, directory.resolve("aside"));
+        startAll();
+        nodes.get(1).kill();
+        empty(data);
+        Files.move(aside, data);
+
+        assertThatThrownBy(() -> start(1)).hasMessageContaining("Clusters cannot be merged");
+        try (NodeProcess alone = NodeProcess.start(directory.resolve("1"))) {
+            assertThat(RedisProbe.call(alone, "GET owner")).isEqualTo("1");
+        }
     }
 
     @Test

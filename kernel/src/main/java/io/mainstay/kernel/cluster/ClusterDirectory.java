@@ -20,6 +20,9 @@ public final class ClusterDirectory {
     /// The marker file of a data directory that was recovered as a single-node cluster.
     private static final String RECOVERED = "recovered";
 
+    /// The marker file of a data directory that was restored from a backup.
+    private static final String FROM_BACKUP = "from-backup";
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private ClusterDirectory() {}
@@ -63,6 +66,21 @@ public final class ClusterDirectory {
     public static boolean hasOwnCluster(Platform platform) throws IOException {
         return Boolean.TRUE.equals(RaftGroups.hasBootstrapped(platform))
                 && !platform.disk().exists(RECOVERED);
+    }
+
+    /// Whether the data directory bootstrapped its own cluster, and has never offered other nodes to
+    /// join it. A restored one may come from a larger cluster.
+    public static boolean hasAlwaysBeenAlone(Platform platform) throws IOException {
+        return hasOwnCluster(platform)
+                && !wasRemoved(platform.disk())
+                && !platform.disk().exists(FROM_BACKUP)
+                && PeerKeys.read(platform.disk()) == null;
+    }
+
+    /// Marks the directory as restored. Durable on return.
+    public static void markFromBackup(Disk disk) throws IOException {
+        disk.open(FROM_BACKUP, true).close();
+        disk.syncDirectory("");
     }
 
     /// Whether the directory's node was removed from its cluster. No node starts on such a

@@ -4,6 +4,7 @@ import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
@@ -176,6 +177,26 @@ public final class ClusterManager implements AutoCloseable {
                         : new AdvertisedPeerAddress(
                                 seeds.own(), PeerAddressBook.parseAddress(seeds.own()).getPort()));
         return base;
+    }
+
+    /// Keeps a node that is the only member of its cluster from serving beside another cluster of the
+    /// seed nodes. Call after [#join].
+    ///
+    /// @throws IOException with a user-facing message
+    public void requireOnlyCluster() throws IOException {
+        SeedNodes seeds = seedNodes;
+        if (seeds == null || !peerIds().isEmpty() || !NodeIdentity.exists(platform.disk())) {
+            return;
+        }
+        String cluster = NodeIdentity.read(platform.disk()).clusterId();
+        // Each node listens before it asks, so that at least one of two finds the other.
+        bootstrapEndpoint.setState(SeedStatus.State.STARTING, cluster);
+        synchronized (this) {
+            keys.ensureTemporaryKeys();
+            listen(seeds.own());
+        }
+        new SeedDiscovery(seeds)
+                .requireNoOtherCluster(cluster, ClusterDirectory.hasAlwaysBeenAlone(platform));
     }
 
     /// Joins the cluster of the seed nodes, or bootstraps it.

@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 /// | all respond, and all are new | bootstraps the cluster if it is first in the list, else waits for the first |
 /// | some are unreachable | waits, since they may have a cluster |
 ///
-/// There are therefore never two clusters, even after the first node has lost its disk.
+/// There are therefore never two clusters, even after the first node has lost its disk. A node that
+/// has stored data on its own [checks][#requireNoOtherCluster] that it is the only such one.
 final class SeedDiscovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
@@ -73,6 +74,29 @@ final class SeedDiscovery {
             if (allNew) {
                 waitReasons.add(
                         nodes.addresses().getFirst() + " has not bootstrapped the cluster yet");
+            }
+            backOff(waitReasons);
+        }
+    }
+
+    /// Checks that no other seed node has a different cluster than this node, which has data.
+    ///
+    /// @param awaitsAll whether to poll until each has responded. A recovered node cannot wait for the lost ones
+    /// @throws IOException with a user-facing message
+    void requireNoOtherCluster(String cluster, boolean awaitsAll) throws IOException {
+        while (true) {
+            List<String> waitReasons = new ArrayList<>();
+            for (String other : nodes.others()) {
+                SeedResponse response = probe(other, waitReasons);
+                String found = response == null ? "" : response.status.cluster();
+                if (!found.isEmpty() && !found.equals(cluster)) {
+                    throw new IOException(
+                            "This data directory holds its own cluster, and %s in cluster.nodes belongs to another one. Clusters cannot be merged: keep the data directory of one cluster, and start the other nodes with empty ones. To run this node alone, remove cluster.nodes"
+                                    .formatted(other));
+                }
+            }
+            if (!awaitsAll || waitReasons.isEmpty()) {
+                return;
             }
             backOff(waitReasons);
         }

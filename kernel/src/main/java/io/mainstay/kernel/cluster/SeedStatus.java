@@ -12,7 +12,7 @@ import java.util.List;
 
 /// The response of one of the [SeedNodes] to a discovery request.
 ///
-/// @param cluster the cluster id; empty if the node has no cluster yet
+/// @param cluster the cluster id; empty unless the node accepts joins or is its cluster's only member
 /// @param nodes the node's configured seed list
 record SeedStatus(State state, String cluster, List<String> nodes) {
 

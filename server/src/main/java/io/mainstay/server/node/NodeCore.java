@@ -49,6 +49,7 @@ import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.kernel.timer.ClusterClock;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.TimerService;
 import io.mainstay.platform.real.RealPlatform;
@@ -103,6 +104,21 @@ public record NodeCore(
     private static final int DEFAULT_PEER_PORT = 7000;
     private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
+    private enum Purpose {
+        SERVE,
+        /// Starts the domains for a command that opens no client port.
+        TRIAL,
+        /// Starts only the raft groups.
+        INSPECT
+    }
+
+    /// Receives the state machines of a replica before they have any state.
+    interface MachineListener {
+        MachineListener NONE = (_, _) -> {};
+
+        void onCreated(GroupInfo group, List<StateMachine<?, ?>> machines);
+    }
+
     /// Opens or creates the data directory. Returns when every previously acknowledged change is
     /// visible again.
     ///
@@ -114,22 +130,23 @@ public record NodeCore(
     /// Like [#open(NodeConfig)], with the services that the node itself provides to its domains.
     static NodeCore open(NodeConfig config, NodeServices services) throws IOException {
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
-            return open(config, services, progress);
+            return open(config, services, progress, Purpose.TRIAL, MachineListener.NONE);
         }
     }
 
-    /// Like [#open(NodeConfig, Services)].
+    /// Like [#open(NodeConfig, Services)], for a node that will serve clients.
     ///
     /// @param progress receives the startup steps
     static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress)
             throws IOException {
-        return open(config, services, progress, true);
+        return open(config, services, progress, Purpose.SERVE, MachineListener.NONE);
     }
 
     /// Starts only the raft groups, without waiting for them or joining a cluster.
-    static NodeCore openWithoutDomains(NodeConfig config) throws IOException {
+    static NodeCore openWithoutDomains(NodeConfig config, MachineListener listener)
+            throws IOException {
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
-            return open(config, new NodeServices(), progress, false);
+            return open(config, new NodeServices(), progress, Purpose.INSPECT, listener);
         }
     }
 
@@ -137,11 +154,12 @@ public record NodeCore(
             NodeConfig config,
             NodeServices services,
             StartupProgressLogger progress,
-            boolean startsDomains)
+            Purpose purpose,
+            MachineListener listener)
             throws IOException {
         CloseableStack parts = new CloseableStack();
         try {
-            return open(config, services, parts, progress, startsDomains);
+            return open(config, services, parts, progress, purpose, listener);
         } catch (IOException | RuntimeException e) {
             parts.close();
             throw e;
@@ -157,8 +175,10 @@ public record NodeCore(
             NodeServices services,
             CloseableStack parts,
             StartupProgressLogger progress,
-            boolean startsDomains)
+            Purpose purpose,
+            MachineListener listener)
             throws IOException, InterruptedException {
+        boolean startsDomains = purpose != Purpose.INSPECT;
         Optional<String> problem = DataDirectoryValidator.findProblem(config.dataDir());
         if (problem.isPresent()) {
             throw new NodeStartException(problem.get());
@@ -196,6 +216,7 @@ public record NodeCore(
                         platform);
         parts.add(journal);
         services.register(MemoryTree.class, memory);
+        services.register(Discards.class, new Discards(platform.clock()));
         ClusterManager cluster =
                 ClusterManager.open(
                         platform,
@@ -217,13 +238,16 @@ public record NodeCore(
         progress.step("discovering the cluster");
         RaftGroupsConfig effectiveConfig =
                 cluster.join(
-                        joinTo(config),
-                        seedNodes(config),
+                        startsDomains ? joinTo(config) : null,
+                        startsDomains ? seedNodes(config) : null,
                         peerAddress(config),
                         groupsConfig(
                                 RaftGroups.dataGroups(platform.disk(), config.dataGroups()),
                                 journal.stats().segmentBytes()),
                         config.values().isOn("cluster.replicas"));
+        if (purpose == Purpose.SERVE) {
+            cluster.requireOnlyCluster();
+        }
         progress.step("loading the raft snapshots");
         PlacementMachine placement =
                 new PlacementMachine(
@@ -254,22 +278,20 @@ public record NodeCore(
         for (DomainFactory factory : config.modules().domains()) {
             domains.add(factory.open(context));
         }
+        List<StateMachine<?, ?>> kernelMachines =
+                List.of(placement, cluster.machine(), dataGroups, keyspaceGroup);
         RaftGroups groups =
                 RaftGroups.open(
                         effectiveConfig,
                         platform,
                         journal,
-                        group ->
-                                tiers.withCatalog(
-                                        group,
-                                        machines(
-                                                group,
-                                                List.of(
-                                                        placement,
-                                                        cluster.machine(),
-                                                        dataGroups,
-                                                        keyspaceGroup),
-                                                domains)),
+                        group -> {
+                            List<StateMachine<?, ?>> all =
+                                    tiers.withCatalog(
+                                            group, machines(group, kernelMachines, domains));
+                            listener.onCreated(group, all);
+                            return all;
+                        },
                         movedState(domains),
                         cluster.link());
         opened.set(groups);

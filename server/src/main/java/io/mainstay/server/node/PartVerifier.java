@@ -28,7 +28,7 @@ public final class PartVerifier {
     /// @return the part's segments that are only in the object store
     /// @throws IOException with a user-facing message if a node could not serve the part
     public static List<RemoteSegment> verify(NodeConfig config) throws IOException {
-        try (NodeCore core = NodeCore.openWithoutDomains(config)) {
+        try (NodeCore core = NodeCore.openWithoutDomains(config, NodeCore.MachineListener.NONE)) {
             awaitApplied(core.groups());
             return evictedSegments(core);
         } catch (InterruptedException e) {

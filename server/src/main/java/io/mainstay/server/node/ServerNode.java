@@ -48,6 +48,7 @@ import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.backup.BackupScheduler;
@@ -136,6 +137,7 @@ public final class ServerNode implements StartedNode {
                 services.register(MessageSpanFactory.class, tracing.messageTracer());
                 services.register(ServerStreamTracer.Factory.class, tracing.grpcTracer());
             }
+            DataDirectoryDiscarder.discardIfUnused(config);
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
             name.set(core.cluster().name());
@@ -251,6 +253,7 @@ public final class ServerNode implements StartedNode {
         PendingPartsCheck.register(
                 core.services().get(HealthChecks.class), core.cluster(), core.groups().meta());
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
+        core.services().get(Discards.class).registerMetrics(metrics);
         core.services().get(TieredStorage.class).registerMetrics(metrics);
         if (tracing != null) {
             metrics.registerTracing(tracing);

@@ -1,0 +1,49 @@
+package io.mainstay.platform;
+
+import java.util.Locale;
+
+/// The reasons for which a node discards data that it has accepted, without a request to delete it.
+///
+/// Each needs a basis: a setting of the user, or a rule of the server whose protocol it is. A timeout
+/// must not be shorter than that server's. The manual's table is generated from this list.
+public enum DiscardReason {
+    MESSAGE_EXPIRED("messages", "Their TTL passed, in a queue without a dead letter exchange"),
+    QUEUE_OVERFLOW(
+            "messages", "Their queue exceeded its length limit, and has no dead letter exchange"),
+    DELIVERY_LIMIT(
+            "messages",
+            "They exceeded the delivery limit of a queue without a dead letter exchange"),
+    DEAD_LETTER_UNROUTABLE(
+            "messages", "They had no route as dead letters, and the strategy is not at-least-once"),
+    DEAD_LETTER_TARGET_FULL(
+            "messages", "Their dead letter queue was full, and the strategy is at-most-once"),
+    QUEUE_AUTO_DELETED("messages", "Their auto-delete queue lost its last consumer"),
+    QUEUE_EXPIRED("messages", "Their queue was unused for its x-expires"),
+    QUEUE_NODE_LOST(
+            "queues",
+            "They were non-durable, and their node was down, or unreachable for amqp.leader-timeout-ms"),
+    QUEUE_REPLICAS_REMOVED("queues", "All their replicas were on nodes that were removed");
+
+    private final String unit;
+    private final String cause;
+
+    DiscardReason(String unit, String cause) {
+        this.unit = unit;
+        this.cause = cause;
+    }
+
+    /// Returns the value of the metric's label.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Returns what is counted, as a plural noun.
+    public String unit() {
+        return unit;
+    }
+
+    /// Returns a sentence about the counted items, without a final period.
+    public String cause() {
+        return cause;
+    }
+}
