@@ -15,15 +15,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/// Tests the exclusive queues of a node that hangs and then returns.
+/// Tests the queues and consumers of a node that hangs and then returns.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class UnreachableQueueTest {
     @Test
     void publisherContinuesAndTheConsumerIsCancelledInsteadOfHavingAGap(@TempDir Path home)
             throws Exception {
-        try (var cluster = TestCluster.processes(home, 3);
+        try (var cluster = TestCluster.processes(home, 3, "amqp.leader-timeout-ms=10000");
                 Connection hung = connect(cluster.node(1));
                 Connection old = connectWithoutCapabilities(cluster.node(1));
                 Connection healthy = connect(cluster.node(2))) {
@@ -56,6 +59,49 @@ class UnreachableQueueTest {
             assertThat(AmqpTestContext.drain(subscriber, idle)).containsExactly("kept");
             await().until(() -> !uncancellable.isOpen());
             assertThat(uncancellable.getCloseReason()).hasMessageContaining("reply-code=404");
+        }
+    }
+
+    /// The queues are led by all three nodes.
+    @Test
+    void pauseOfTheConsumersNodeDeletesNoQueue(@TempDir Path home) throws Exception {
+        try (var cluster = TestCluster.processes(home, 3);
+                Connection hung = connect(cluster.node(1));
+                Connection healthy = connect(cluster.node(2))) {
+            cluster.awaitBalanced();
+            Channel subscriber = hung.createChannel();
+            Channel publisher = healthy.createChannel();
+            publisher.confirmSelect();
+            subscriber.basicQos(1);
+            List<String> durable = IntStream.range(0, 12).mapToObj(i -> "work" + i).toList();
+            for (int i = 0; i < durable.size(); i++) {
+                String queue = durable.get(i);
+                Map<String, Object> arguments =
+                        new HashMap<>(Map.of("x-queue-leader-locator", "balanced"));
+                if (i % 2 == 1) {
+                    arguments.put("x-expires", 4_000);
+                }
+                subscriber.queueDeclare(queue, true, false, i % 2 == 0, arguments);
+                RecordingConsumer.on(subscriber, queue);
+                AmqpTestContext.sendConfirmed(publisher, queue, "unacked", "ready");
+            }
+            String exclusive = subscriber.queueDeclare().getQueue();
+
+            cluster.node(1).process().pause();
+            try {
+                publisher.basicPublish("", exclusive, null, AmqpTestContext.bytes("waited"));
+                // The length of the fault.
+                Thread.sleep(15_000);
+            } finally {
+                cluster.node(1).process().resume();
+            }
+
+            publisher.waitForConfirmsOrDie(60_000);
+            assertThat(AmqpTestContext.drain(subscriber, exclusive)).containsExactly("waited");
+            for (String queue : durable) {
+                await().until(() -> publisher.consumerCount(queue) == 1);
+                assertThat(publisher.messageCount(queue)).as(queue).isPositive();
+            }
         }
     }
 

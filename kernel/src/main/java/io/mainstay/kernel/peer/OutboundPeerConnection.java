@@ -64,6 +64,11 @@ final class OutboundPeerConnection {
 
     private volatile boolean closed;
     private volatile boolean rejected;
+
+    /// Whether the peer's host refused the last attempt, so that its process is down.
+    private volatile boolean refused;
+
+    private volatile long disconnectedAtNanos;
     private @Nullable Channel connecting;
     private long backoffMs;
     private boolean failureLogged;
@@ -111,6 +116,20 @@ final class OutboundPeerConnection {
         this.limits = limits;
         this.laneHandler = laneHandler;
         this.backoffMs = limits.initialBackoff().toMillis();
+        this.disconnectedAtNanos = loop.ticker().nanoTime();
+    }
+
+    /// See [TcpPeerLink#silentMs].
+    long silentMs() {
+        if (established != null) {
+            return 0;
+        }
+        return refused
+                ? Long.MAX_VALUE
+                : Math.max(
+                        1,
+                        TimeUnit.NANOSECONDS.toMillis(
+                                loop.ticker().nanoTime() - disconnectedAtNanos));
     }
 
     InetSocketAddress address() {
@@ -251,6 +270,10 @@ final class OutboundPeerConnection {
 
     private void onConnectFailed(Throwable reason) {
         rejected = false;
+        // The kernel's own timeout is a ConnectException too.
+        refused =
+                reason instanceof ConnectException
+                        && String.valueOf(reason.getMessage()).contains("refused");
         if (!closed) {
             logFailureOnce("Cannot connect to %s at %s: %s", reason.getMessage());
             if (reason instanceof ConnectException
@@ -280,6 +303,7 @@ final class OutboundPeerConnection {
         }
         LinkWatchdog watchdog = channel.pipeline().get(LinkWatchdog.class);
         watchdog.onEstablished();
+        refused = false;
         established = new Established(channel, response.reads(), response.newest(), watchdog);
         extraLanes.forEach(extra -> extra.loop.execute(extra::resume));
         endStartupGrace();
@@ -302,6 +326,9 @@ final class OutboundPeerConnection {
 
     private void onClosed() {
         boolean wasEstablished = established != null;
+        if (wasEstablished) {
+            disconnectedAtNanos = loop.ticker().nanoTime();
+        }
         established = null;
         if (wasEstablished) {
             laneHandler.onDisconnected(node);

@@ -379,6 +379,15 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return isSelf(node) || peer != null && peer.queueLane().reads() != null;
     }
 
+    /// Returns for how long a node has been unreachable: 0 if it is [connected][#isConnected], and
+    /// `Long.MAX_VALUE` if its process is known to be down.
+    public long silentMs(int node) {
+        if (isSelf(node)) {
+            return 0;
+        }
+        return peers.get(node) instanceof Peer peer ? peer.queueLane().silentMs() : 1;
+    }
+
     /// Whether that node is up but rejects this node's connections, as far as is known.
     public boolean isRejectedBy(int node) {
         Peer peer = peers.get(node);

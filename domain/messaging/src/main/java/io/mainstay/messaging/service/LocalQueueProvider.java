@@ -24,7 +24,8 @@ record LocalQueueProvider(
         TopologyChangeNotifier topologyNotifier,
         Supplier<TopologyView> topology,
         MemoryTree memory,
-        IntSupplier formatLevel)
+        IntSupplier formatLevel,
+        MessagingClusterView nodes)
         implements ServedSessionManager.Backend {
 
     @Override
@@ -55,6 +56,11 @@ record LocalQueueProvider(
     @Override
     public @Nullable QueueView queue(long id) {
         return topology.get().queue(id);
+    }
+
+    @Override
+    public boolean isDown(int node) {
+        return nodes.silentMs().applyAsLong(node) == Long.MAX_VALUE;
     }
 
     boolean hasDeliveryLimits() {

@@ -36,6 +36,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.LazyWorker;
 
 import java.io.IOException;
@@ -72,7 +73,7 @@ public final class MessagingDomain implements Domain {
                     "ms",
                     1,
                     Integer.MAX_VALUE,
-                    "Time that publishes and other operations wait in a cluster before they are rejected, when a queue's node or a majority of its replicas is unreachable.");
+                    "Time that publishes and other operations wait in a cluster before they are rejected, when a queue's node or a majority of its replicas is unreachable. Queues are not deleted for the loss of a node that has been unreachable for less.");
 
     private final DomainContext context;
     private final TopologyMachine topology;
@@ -91,7 +92,8 @@ public final class MessagingDomain implements Domain {
                 new MessagingService(
                         context.platform(),
                         Duration.ofMillis(context.settings().number(CONSUMER_TIMEOUT.key())),
-                        context.services().find(MessageSpanFactory.class).orElse(null));
+                        context.services().find(MessageSpanFactory.class).orElse(null),
+                        context.services().get(Discards.class));
         this.xaThread = new LazyWorker(context.platform().threads(), "queue-xa");
         this.fanoutThread = new LazyWorker(context.platform().threads(), "topic-fanout");
         this.totals = new MessagingTotals(messaging, context.platform().clock());
@@ -285,7 +287,7 @@ public final class MessagingDomain implements Domain {
                         () ->
                                 cluster.map(present -> present.members().byNode().keySet())
                                         .orElse(Set.of()),
-                        node -> cluster.map(present -> present.isReachable(node)).orElse(false),
+                        node -> cluster.map(present -> present.link().silentMs(node)).orElse(1L),
                         node -> cluster.map(present -> present.nameOf(node)).orElse("" + node),
                         context.services().find(GroupDirectory.class).orElse(null)),
                 Duration.ofMillis(context.settings().number(LEADER_TIMEOUT.key())));

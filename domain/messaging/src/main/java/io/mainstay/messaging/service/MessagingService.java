@@ -45,6 +45,7 @@ import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.WorkerPool;
@@ -115,14 +116,17 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     /// Creates the service without tracing.
     public MessagingService(Platform platform, Duration consumerTimeout) {
-        this(platform, consumerTimeout, null);
+        this(platform, consumerTimeout, null, new Discards(platform.clock()));
     }
 
     /// @param consumerTimeout the default time within which a consumer must settle a delivery; zero
     ///     for no timeout
     /// @param tracer `null` if tracing is off
     public MessagingService(
-            Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
+            Platform platform,
+            Duration consumerTimeout,
+            @Nullable MessageSpanFactory tracer,
+            Discards discards) {
         this.platform = platform;
         this.tracer = tracer;
         this.topologyThread = new LazyWorker(platform.threads(), "queue-topology");
@@ -137,7 +141,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
         this.consumerTimeoutMs = consumerTimeout.toMillis();
         this.router =
                 new QueueGroupRouter(
-                        platform, hosted, this::topology, () -> formatLevel.getAsInt());
+                        platform, hosted, this::topology, () -> formatLevel.getAsInt(), discards);
         this.ticker = new QueueTicker(hosted, router);
     }
 
@@ -287,7 +291,8 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         topologyNotifier,
                         this::topologyView,
                         platform.memory(),
-                        () -> formatLevel.getAsInt()),
+                        () -> formatLevel.getAsInt(),
+                        nodes),
                 timeout,
                 ticker::requestTick);
     }
@@ -321,7 +326,8 @@ public final class MessagingService implements Messaging, AutoCloseable {
     void startOrphanedQueueCleanup(ServiceRuntime runtime, Supplier<Set<Integer>> lostGroups) {
         router.setLostGroups(lostGroups);
         OrphanedQueueCleanup cleanup =
-                new OrphanedQueueCleanup(lostGroups, this::topologyView, router::deleteQueue);
+                new OrphanedQueueCleanup(
+                        lostGroups, this::topologyView, router::deleteQueue, router.discards());
         runtime.every(ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);
     }
 
@@ -461,6 +467,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
     long parkedCount(QueueView queue) {
         return hosted.find(queue.group()) instanceof HostedQueueGroup group
                 ? group.dispatcher().queues().parkedCount(queue.id())
+                : 0;
+    }
+
+    /// Returns the number of dead letters that wait for a route in a queue, if this node leads it.
+    long unroutedCount(QueueView queue) {
+        return hosted.find(queue.group()) instanceof HostedQueueGroup group
+                ? group.dispatcher().queues().unroutedCount(queue.id())
                 : 0;
     }
 

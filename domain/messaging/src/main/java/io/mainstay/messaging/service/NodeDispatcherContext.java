@@ -22,6 +22,7 @@ import io.mainstay.messaging.queue.leader.TopicWriter;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.DiscardReason;
 import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,21 @@ record NodeDispatcherContext(
     @Override
     public boolean hasRemoteLeader(int group) {
         return router.hasRemoteLeader(group);
+    }
+
+    @Override
+    public long nodeTimeoutMs() {
+        return router.nodeTimeoutMs();
+    }
+
+    @Override
+    public boolean hasSilentNode() {
+        return router.hasSilentNode();
+    }
+
+    @Override
+    public void recordDiscard(DiscardReason reason, long count, Supplier<String> source) {
+        router.discards().record(reason, count, source);
     }
 
     @Override

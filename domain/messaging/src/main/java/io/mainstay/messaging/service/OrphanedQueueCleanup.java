@@ -5,6 +5,8 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.platform.DiscardReason;
+import io.mainstay.platform.Discards;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,8 @@ final class OrphanedQueueCleanup {
     private final Supplier<TopologyView> topology;
     private final BiConsumer<QueueView, Consumer<Result<TopologyUpdate>>> delete;
 
+    private final Discards discards;
+
     /// The lost groups whose queues have been deleted.
     private volatile Set<Integer> cleanedGroups = Set.of();
 
@@ -31,7 +35,9 @@ final class OrphanedQueueCleanup {
     OrphanedQueueCleanup(
             Supplier<Set<Integer>> lostGroups,
             Supplier<TopologyView> topology,
-            BiConsumer<QueueView, Consumer<Result<TopologyUpdate>>> delete) {
+            BiConsumer<QueueView, Consumer<Result<TopologyUpdate>>> delete,
+            Discards discards) {
+        this.discards = discards;
         this.lostGroups = lostGroups;
         this.topology = topology;
         this.delete = delete;
@@ -55,6 +61,8 @@ final class OrphanedQueueCleanup {
 
     private void onDeleteOutcome(QueueView queue, Result<TopologyUpdate> outcome) {
         if (outcome.isApplied()) {
+            discards.record(
+                    DiscardReason.QUEUE_REPLICAS_REMOVED, 1, () -> "vhost '" + queue.vhost() + "'");
             LOG.warn(
                     "Deleted queue '{}' in vhost '{}': all its replicas were on nodes that were removed from the cluster",
                     queue.name(),

@@ -12,9 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// Finds the growing queues and blocked streams among those that this node leads. Confined to the health thread.
+/// Finds the growing queues, blocked streams and unroutable dead letters among those that this node leads. Confined to the health thread.
 record QueueBacklogCheck(
         MessagingService messaging, RaftGroups groups, Clock clock, BacklogTrend<Long> trend) {
 
@@ -31,20 +32,27 @@ record QueueBacklogCheck(
                 "stream-topic-blocked",
                 "Streams have messages that cannot be moved to their topic",
                 "Check the topic's partitions, ACLs, max.message.bytes and cleanup.policy: a compacted topic needs keys. Deleting the stream discards the messages.",
-                this::blockedStreams);
+                () ->
+                        queuesWith(
+                                queue -> queue.topic() == null ? 0 : messaging.parkedCount(queue)));
+        checks.addClusterCheck(
+                "dead-letters-unroutable",
+                "Queues keep dead letters that have no route",
+                "Declare the dead letter exchange and bind a queue to it, or purge the queue.",
+                () -> queuesWith(messaging::unroutedCount));
     }
 
-    private List<String> blockedStreams() {
+    private List<String> queuesWith(ToLongFunction<QueueView> messages) {
         return messaging.topology().view().vhosts().stream()
                 .flatMap(vhost -> vhost.queues().stream())
-                .filter(queue -> queue.topic() != null && messaging.parkedCount(queue) > 0)
+                .filter(queue -> messages.applyAsLong(queue) > 0)
                 .map(
                         queue ->
                                 "'%s' in vhost '%s' (%d messages)"
                                         .formatted(
                                                 queue.name(),
                                                 queue.vhost(),
-                                                messaging.parkedCount(queue)))
+                                                messages.applyAsLong(queue)))
                 .toList();
     }
 

@@ -21,6 +21,7 @@ import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
 
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
     private final IntSupplier formatLevel;
+    private final Discards discards;
+    private volatile long nodeTimeoutMs;
     private volatile Supplier<Set<Integer>> lostGroups = Set::of;
     private volatile DelayClock delayClock = DelayClock.GROUP_TIME;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
@@ -66,7 +69,9 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
             Platform platform,
             HostedQueueGroups hosted,
             Supplier<Topology> topology,
-            IntSupplier formatLevel) {
+            IntSupplier formatLevel,
+            Discards discards) {
+        this.discards = discards;
         this.formatLevel = formatLevel;
         this.platform = platform;
         this.hosted = hosted;
@@ -84,6 +89,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
             Duration timeout,
             Runnable requestTick) {
         nodes = cluster;
+        nodeTimeoutMs = timeout.toMillis();
         RemoteQueueService remote =
                 new RemoteQueueService(
                         cluster.self(),
@@ -91,12 +97,33 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                         kind,
                         localQueues,
                         new QueueLeaderLocator(
-                                hosted, cluster, topology, localQueues::hasDeliveryLimits),
+                                hosted,
+                                cluster,
+                                topology,
+                                localQueues::hasDeliveryLimits,
+                                timeout.toMillis(),
+                                discards),
                         () -> cluster.isSingleNode() ? Set.of() : cluster.all().get(),
                         timeout,
                         platform);
         remote.setTickRequester(requestTick);
         remoteQueues = remote;
+    }
+
+    Discards discards() {
+        return discards;
+    }
+
+    /// See [DispatcherContext#nodeTimeoutMs].
+    long nodeTimeoutMs() {
+        return nodeTimeoutMs;
+    }
+
+    /// See [DispatcherContext#hasSilentNode].
+    boolean hasSilentNode() {
+        return nodes.all().get().stream()
+                .mapToLong(nodes.silentMs()::applyAsLong)
+                .anyMatch(silentMs -> silentMs > 0 && silentMs < nodeTimeoutMs);
     }
 
     MessagingClusterView nodes() {

@@ -10,6 +10,8 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+import io.mainstay.platform.DiscardReason;
+import io.mainstay.platform.Discards;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,13 +33,19 @@ final class QueueLeaderLocator implements QueueClusterView {
     private final MessagingClusterView nodes;
     private final Supplier<Topology> topology;
     private final BooleanSupplier hasDeliveryLimits;
+    private final long nodeTimeoutMs;
+    private final Discards discards;
     private final AtomicInteger roundRobin = new AtomicInteger();
 
     QueueLeaderLocator(
             HostedQueueGroups hosted,
             MessagingClusterView nodes,
             Supplier<Topology> topology,
-            BooleanSupplier hasDeliveryLimits) {
+            BooleanSupplier hasDeliveryLimits,
+            long nodeTimeoutMs,
+            Discards discards) {
+        this.nodeTimeoutMs = nodeTimeoutMs;
+        this.discards = discards;
         this.hasDeliveryLimits = hasDeliveryLimits;
         this.hosted = hosted;
         this.nodes = nodes;
@@ -116,6 +124,16 @@ final class QueueLeaderLocator implements QueueClusterView {
                 .toList();
     }
 
+    /// The queue of at-most-once subscribers must not delay the publishers of all others.
+    @Override
+    public boolean mayDeleteLostQueue(long id) {
+        QueueView queue = topology.get().view().queue(id);
+        return queue == null
+                || queue.name().startsWith(QueueView.FANOUT_PREFIX)
+                || nodes.silentMs().applyAsLong(GroupKind.ownerNode(queue.group()))
+                        >= nodeTimeoutMs;
+    }
+
     @Override
     public void deleteLostQueue(long id, Consumer<Boolean> done) {
         QueueView queue = topology.get().view().queue(id);
@@ -130,6 +148,15 @@ final class QueueLeaderLocator implements QueueClusterView {
         var _ =
                 topology.get()
                         .change(new TopologyChange.DeleteQueue(queue.vhost(), queue.name(), id))
-                        .thenAccept(outcome -> done.accept(outcome.isApplied()));
+                        .thenAccept(
+                                outcome -> {
+                                    if (outcome.isApplied()) {
+                                        discards.record(
+                                                DiscardReason.QUEUE_NODE_LOST,
+                                                1,
+                                                () -> "vhost '" + queue.vhost() + "'");
+                                    }
+                                    done.accept(outcome.isApplied());
+                                });
     }
 }

@@ -123,7 +123,7 @@ final class MessagingTestNode implements AutoCloseable {
                 link.calls(),
                 CallKind.PROBE,
                 new MessagingClusterView(
-                        id, () -> members, link::isConnected, Integer::toString, null),
+                        id, () -> members, link::silentMs, Integer::toString, null),
                 TIMEOUT);
         assertThat(
                         messaging.start(

@@ -68,7 +68,7 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
                 new MessagingClusterView(
                         LEADER_NODE,
                         () -> Set.of(LEADER_NODE, CLIENT_NODE),
-                        leaderLink::isConnected,
+                        leaderLink::silentMs,
                         Integer::toString,
                         null),
                 TIMEOUT);

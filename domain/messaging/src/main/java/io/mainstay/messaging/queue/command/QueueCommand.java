@@ -88,6 +88,11 @@ public sealed interface QueueCommand {
                     new HandoffId(0, hasJmsFallback ? 1 : 0));
         }
 
+        /// Records a dead letter that has no target yet.
+        public static BeginHandoff withoutId(long queue, long sequence, DeadLetterReason reason) {
+            return new BeginHandoff(queue, sequence, reason.number(), new HandoffId(0, 0));
+        }
+
         public boolean hasId() {
             return id.publisher() != 0;
         }

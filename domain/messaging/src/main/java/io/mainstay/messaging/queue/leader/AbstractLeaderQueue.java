@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -187,5 +188,9 @@ abstract class AbstractLeaderQueue {
 
     String displayName() {
         return "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
+    }
+
+    void recordDiscard(DiscardReason reason, long count) {
+        dispatcher.context().recordDiscard(reason, count, this::displayName);
     }
 }

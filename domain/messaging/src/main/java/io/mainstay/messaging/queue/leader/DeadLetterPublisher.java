@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.RoutedMessage;
 import io.mainstay.messaging.api.TailQueues;
+import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.DeathHeaders;
@@ -26,6 +27,7 @@ import io.mainstay.messaging.queue.state.OverflowedMessages;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +64,7 @@ final class DeadLetterPublisher {
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
     private final ArrayDeque<PendingDeadLetter> waiting = new ArrayDeque<>();
+    final UnroutedDeadLetters unrouted;
     private int inFlight;
     private boolean loading;
 
@@ -100,10 +103,18 @@ final class DeadLetterPublisher {
     DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {
         this.dispatcher = dispatcher;
         this.queue = queue;
+        this.unrouted =
+                new UnroutedDeadLetters(
+                        dispatcher,
+                        queue,
+                        (sequence, reason) -> {
+                            queue.deletionBarrier.add(sequence);
+                            add(sequence, reason, false);
+                        });
     }
 
     boolean isFull() {
-        return waiting.size() + inFlight >= MAX_PENDING;
+        return waiting.size() + inFlight >= MAX_PENDING || unrouted.isFull();
     }
 
     /// Whether the log has the settlement of every message whose dead letter was published.
@@ -346,6 +357,7 @@ final class DeadLetterPublisher {
     private void publish(PendingDeadLetter item, StoredMessage message) {
         countInFlight(item, 1);
         Set<QueueView> targets = new LinkedHashSet<>();
+        TopologyView topology = dispatcher.context().topologyView();
         RepublishedMessage deadLetter =
                 buildDeadLetter(item, queue.annotations.applyTo(item.sequence, message), targets);
         if (targets.isEmpty()
@@ -359,6 +371,18 @@ final class DeadLetterPublisher {
             dispatcher.markDirty(queue);
             return;
         }
+        boolean hasExchange = queue.view.settings().deadLetterExchange() != null;
+        if (targets.isEmpty()
+                && hasExchange
+                && item.rejected == null
+                && deletion == null
+                && DeadLetterStrategy.of(queue.view, topology)
+                        == DeadLetterStrategy.AT_LEAST_ONCE) {
+            countInFlight(item, -1);
+            unrouted.add(item.sequence, item.reason, topology.revision());
+            dispatcher.markDirty(queue);
+            return;
+        }
         MessageSpanFactory traces = dispatcher.context().tracer();
         MessageSpan span =
                 traces == null
@@ -369,6 +393,11 @@ final class DeadLetterPublisher {
         }
         if (targets.isEmpty()) {
             endSpan(span, Outcome.DROPPED);
+            if (hasExchange) {
+                queue.recordDiscard(DiscardReason.DEAD_LETTER_UNROUTABLE, 1);
+            } else {
+                queue.recordDrop(item.reason);
+            }
             onDeadLettered(item);
             return;
         }
@@ -398,6 +427,9 @@ final class DeadLetterPublisher {
                                         queue);
                             } else {
                                 // A full queue rejects only a dead letter without a handoff id.
+                                if (outcome != PublishOutcome.CONFIRMED) {
+                                    queue.recordDiscard(DiscardReason.DEAD_LETTER_TARGET_FULL, 1);
+                                }
                                 endSpan(
                                         span,
                                         outcome == PublishOutcome.CONFIRMED

@@ -13,12 +13,14 @@ import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The services that a [QueueDispatcher] needs from outside its raft group.
 public interface DispatcherContext {
@@ -96,6 +98,19 @@ public interface DispatcherContext {
     /// Deletes an auto-delete or expired queue. `done` runs on any thread, whether or not the
     /// deletion succeeded.
     void deleteQueue(QueueView view, Runnable done);
+
+    /// Returns how long a node may be unreachable before its consumers count as gone.
+    default long nodeTimeoutMs() {
+        return 60_000;
+    }
+
+    /// Whether a node that may be alive has been unreachable for less than [#nodeTimeoutMs].
+    default boolean hasSilentNode() {
+        return false;
+    }
+
+    /// See [io.mainstay.platform.Discards#record].
+    default void recordDiscard(DiscardReason reason, long count, Supplier<String> source) {}
 
     /// Runs a task that reads from disk.
     void executeRead(Runnable work);

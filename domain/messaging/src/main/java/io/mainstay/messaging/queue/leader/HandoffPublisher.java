@@ -3,12 +3,10 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.OutgoingMessage;
-import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
@@ -166,21 +164,8 @@ final class HandoffPublisher {
     }
 
     private boolean isAtMostOnce(QueueView source) {
-        if (source.type() != QueueView.Type.QUORUM) {
-            return false;
-        }
-        Object strategy = source.arguments().get("x-dead-letter-strategy");
-        if (strategy == null
-                && !source.policy().isEmpty()
-                && dispatcher.context().topologyView().vhost(source.vhost())
-                        instanceof VhostView vhost) {
-            for (PolicyView policy : vhost.policies()) {
-                if (!policy.operator() && policy.name().equals(source.policy())) {
-                    strategy = policy.definition().get("dead-letter-strategy");
-                }
-            }
-        }
-        return "at-most-once".equals(strategy);
+        return DeadLetterStrategy.of(source, dispatcher.context().topologyView())
+                == DeadLetterStrategy.AT_MOST_ONCE;
     }
 
     /// A full queue parks a handoff, so a queue's rejection means that a chunk of the body was lost.

@@ -14,6 +14,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -193,11 +194,22 @@ final class LeaderQueue extends AbstractLeaderQueue {
         requeuer.forget(sequence);
         readAhead.evict(sequence);
         if (!isDeadLettered) {
+            recordDrop(reason);
             remove(sequence);
             dispatcher.flushSettlements();
         } else {
             deletionBarrier.add(sequence);
             deadLetters.add(sequence, reason, hasJmsFallback);
+        }
+    }
+
+    /// Counts a message that leaves without a dead letter exchange. A reject is its consumer's decision.
+    void recordDrop(DeadLetterReason reason) {
+        switch (reason) {
+            case EXPIRED -> recordDiscard(DiscardReason.MESSAGE_EXPIRED, 1);
+            case MAX_LENGTH -> recordDiscard(DiscardReason.QUEUE_OVERFLOW, 1);
+            case DELIVERY_LIMIT -> recordDiscard(DiscardReason.DELIVERY_LIMIT, 1);
+            case REJECTED -> {}
         }
     }
 
@@ -352,6 +364,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     boolean isExpired(long sequence) {
         return expiry.isExpired(entry(sequence));
+    }
+
+    boolean isUnused() {
+        return expiry.isUnused();
     }
 
     void deleteUnused() {
@@ -515,6 +531,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             filter.close();
         }
         unreadable.clear();
+        deadLetters.unrouted.removeAll();
         readAhead.close();
         ready = null;
         state = null;
@@ -543,6 +560,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
         readAhead.evictAll();
         unreadable.addAll(deadLetters.removeStalled());
+        unreadable.addAll(deadLetters.unrouted.removeAll());
         count += unreadable.size();
         unreadable.forEach(this::remove);
         unreadable.clear();
@@ -557,7 +575,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
         return ifEmpty
                         && ready != null
-                        && (ready.count() + overflow.parkedCount() > 0
+                        && (ready.count() + overflow.parkedCount() + deadLetters.unrouted.count()
+                                        > 0
                                 || dispatcher.preparedAcks().isTarget(view.id()))
                 ? "not empty"
                 : "";

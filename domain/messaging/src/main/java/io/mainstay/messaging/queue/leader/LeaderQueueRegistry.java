@@ -29,6 +29,7 @@ public final class LeaderQueueRegistry {
     private final QueueHousekeeper housekeeper;
     private final Map<Long, AbstractLeaderQueue> queues = new HashMap<>();
     private final Map<Long, Long> parkedCounts = new ConcurrentHashMap<>();
+    private final Map<Long, Long> unroutedCounts = new ConcurrentHashMap<>();
 
     /// The highest queue id that is in the log or about to be.
     private volatile long newestQueue = Long.MIN_VALUE;
@@ -155,10 +156,23 @@ public final class LeaderQueueRegistry {
     }
 
     void reportParked(long queue, long count) {
+        report(parkedCounts, queue, count);
+    }
+
+    /// Returns the number of [UnroutedDeadLetters] of a queue that this node leads. Any thread.
+    public long unroutedCount(long queue) {
+        return unroutedCounts.getOrDefault(queue, 0L);
+    }
+
+    void reportUnrouted(long queue, long count) {
+        report(unroutedCounts, queue, count);
+    }
+
+    private static void report(Map<Long, Long> counts, long queue, long count) {
         if (count > 0) {
-            parkedCounts.put(queue, count);
-        } else if (!parkedCounts.isEmpty()) {
-            parkedCounts.remove(queue);
+            counts.put(queue, count);
+        } else if (!counts.isEmpty()) {
+            counts.remove(queue);
         }
     }
 

@@ -312,8 +312,12 @@ public final class LocalQueueSession implements LeaderSession {
         }
     }
 
-    /// Closes the session because its client has moved to another. Pending requests are dropped.
-    public void abandon() {
+    /// Closes the session because its client has moved to another, or its node is out of contact.
+    /// Pending requests are dropped.
+    ///
+    /// @param mayResume false if the client is known to be gone
+    public void abandon(boolean mayResume) {
+        outbox.mayResume = mayResume;
         outbox.close();
         close(() -> {});
     }

@@ -58,8 +58,8 @@ final class QueueSubscriptions {
     /// See [AbstractLeaderQueue#resumeConsumer].
     Result.@Nullable Rejected<?> resume(QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
-        if (previous != null) {
-            unsubscribe(previous);
+        if (previous == null || !unsubscribe(previous)) {
+            autoDeleter.onConsumerResumed();
         }
         if (consumer.spec.options().browsing()) {
             if (!resume.cancelled()) {
@@ -195,6 +195,9 @@ final class QueueSubscriptions {
     }
 
     private void removeThenRun(QueueConsumerState consumer, Runnable done) {
+        if (consumer.outbox.mayResume) {
+            autoDeleter.onConsumerAbsent();
+        }
         if (remove(consumer, done)) {
             done.run();
         }

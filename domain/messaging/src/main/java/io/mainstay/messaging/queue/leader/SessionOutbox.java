@@ -30,6 +30,9 @@ public final class SessionOutbox {
     /// Runs its argument, on any thread, if the node of a remote session is alive. `null` for a local one.
     volatile @Nullable Consumer<Runnable> probe;
 
+    /// Whether the session was closed although its client may still be connected to another node.
+    volatile boolean mayResume;
+
     /// The dispatcher's queues in which the session has consumers or unacked messages.
     final Set<AbstractLeaderQueue> queues = new LinkedHashSet<>();
 

@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 /// A node that is itself isolated deletes nothing, because its request could commit after the
 /// partition has healed. Thread-safe.
 final class LostQueueDeleter {
-    /// How long the queue's node must be unreachable while the topology's leader is reachable.
+    /// How long the queue's node must be unreachable while the topology's leader is reachable. One
+    /// that may be alive gets [longer][QueueClusterView#mayDeleteLostQueue].
     static final long NODE_LOST_TIMEOUT_MS = 3_000;
 
     private final QueueClusterView cluster;
@@ -54,7 +55,7 @@ final class LostQueueDeleter {
     boolean delete(Set<Long> queues) {
         List<Long> existing = queues.stream().filter(cluster::hasQueue).toList();
         for (long queue : existing) {
-            if (deleting.add(queue)) {
+            if (cluster.mayDeleteLostQueue(queue) && deleting.add(queue)) {
                 cluster.deleteLostQueue(
                         queue,
                         isGone -> {

@@ -45,6 +45,11 @@ public interface QueueClusterView {
         return List.of();
     }
 
+    /// Whether a queue's node has been unreachable for so long that the queue counts as lost.
+    default boolean mayDeleteLostQueue(long id) {
+        return true;
+    }
+
     /// Deletes a queue whose node is down.
     ///
     /// @param done receives whether the queue is gone, on any thread

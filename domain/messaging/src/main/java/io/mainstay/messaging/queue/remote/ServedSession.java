@@ -291,7 +291,7 @@ final class ServedSession {
         ServedSession earlier = previous;
         previous = null;
         if (earlier != null) {
-            earlier.abandon();
+            earlier.abandon(false);
         }
     }
 
@@ -316,16 +316,18 @@ final class ServedSession {
     void onNotLeader() {
         respond(new SessionResponse.NotLeader());
         flush();
-        abandon();
+        abandon(true);
     }
 
-    /// Ends the session without notifying the remote node, which will not resume it.
-    void abandon() {
+    /// Ends the session without notifying the remote node.
+    ///
+    /// @param mayResume whether its consumers may still come back in another session
+    void abandon(boolean mayResume) {
         ended = true;
         pause();
         onReady();
         if (session != null) {
-            session.abandon();
+            session.abandon(mayResume);
         }
     }
 

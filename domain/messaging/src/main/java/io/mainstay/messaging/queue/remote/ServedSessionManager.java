@@ -69,6 +69,11 @@ public final class ServedSessionManager {
         /// Returns `null` if the queue does not exist or this node does not know it yet.
         @Nullable QueueView queue(long id);
 
+        /// Whether a node's process is known to be down, with all its clients.
+        default boolean isDown(int node) {
+            return false;
+        }
+
         /// Returns the memory for a new consumer's deliveries; `null` below format level 6.
         default @Nullable RemoteDeliveryBudget deliveryBudget() {
             return null;
@@ -185,7 +190,7 @@ public final class ServedSessionManager {
                             entry -> {
                                 boolean affected = entry.session.group() == group;
                                 if (affected) {
-                                    entry.session.abandon();
+                                    entry.session.abandon(true);
                                 }
                                 return affected;
                             });
@@ -240,7 +245,7 @@ public final class ServedSessionManager {
                     disconnected.removeIf(
                             entry -> {
                                 if (entry.sinceMs <= cutoffMs) {
-                                    entry.session.abandon();
+                                    entry.session.abandon(!backend.isDown(entry.node));
                                 }
                                 return entry.sinceMs <= cutoffMs;
                             });

@@ -66,6 +66,35 @@ class InaccessibleQueueTest {
         }
     }
 
+    private LocalQueueSession openWithConsumer(FakeQueueGroup autoDelete) {
+        var served = (LocalQueueSession) autoDelete.openLeaderSession(1, Runnable::run);
+        served.consume(
+                autoDelete.queue,
+                new ConsumerSpec("tag", false, false, 0, 0, null, new StreamOffset.Next()),
+                new Listener());
+        return served;
+    }
+
+    @Test
+    void autoDeleteWaitsForAConsumerWhoseNodeIsOutOfContact() {
+        FakeQueueGroup autoDelete = new FakeQueueGroup(true);
+        openWithConsumer(autoDelete).abandon(true);
+        autoDelete.advanceMs(30_000);
+        openWithConsumer(autoDelete).close(() -> {});
+        autoDelete.advanceMs(29_000);
+        assertThat(autoDelete.pendingDeletions).isEmpty();
+
+        autoDelete.advanceMs(3_000);
+        assertThat(autoDelete.pendingDeletions).hasSize(1);
+    }
+
+    @Test
+    void autoDeleteDoesNotWaitForANodeThatIsDown() {
+        FakeQueueGroup autoDelete = new FakeQueueGroup(true);
+        openWithConsumer(autoDelete).abandon(false);
+        assertThat(autoDelete.pendingDeletions).hasSize(1);
+    }
+
     private void sendAllRequests() {
         consume();
         session.get(group.queue, false, outcome -> events.add("get: " + outcome));

@@ -36,6 +36,7 @@ class LostQueueDeleterTest implements SessionLink, QueueClusterView {
     private long nowMs;
     private boolean isReachable;
     private boolean isIsolated;
+    private long nodeLostAtMs;
     private final RemoteSessionManager manager =
             new RemoteSessionManager(this, this, 1, () -> nowMs, 60_000);
     private final RemoteCommandLog log = new RemoteCommandLog(manager, GROUP);
@@ -61,6 +62,17 @@ class LostQueueDeleterTest implements SessionLink, QueueClusterView {
         deletions.remove(1L).accept(true);
         advanceSeconds(1);
         assertThat(outcomes).singleElement().isInstanceOf(ProposalOutcome.Applied.class);
+    }
+
+    @Test
+    void messageWaitsForANodeThatMayBeAlive() {
+        nodeLostAtMs = 60_000;
+        publish();
+        advanceSeconds(59);
+        assertThat(deletions).isEmpty();
+        assertThat(outcomes).isEmpty();
+        advanceSeconds(2);
+        assertThat(deletions).containsOnlyKeys(1L);
     }
 
     @Test
@@ -199,6 +211,11 @@ class LostQueueDeleterTest implements SessionLink, QueueClusterView {
     @Override
     public boolean canChangeTopology() {
         return !isIsolated;
+    }
+
+    @Override
+    public boolean mayDeleteLostQueue(long id) {
+        return nowMs >= nodeLostAtMs;
     }
 
     @Override
