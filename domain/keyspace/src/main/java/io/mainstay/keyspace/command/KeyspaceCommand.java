@@ -89,6 +89,16 @@ public sealed interface KeyspaceCommand {
         }
     }
 
+    /// Like [ExecuteWithin], for one script whose limits grow with the smallest heap.
+    @Tag(27)
+    @Since(FormatLevel.V0_5)
+    record ExecuteScript(long limitBytes, Execute execute) implements OnNamespace {
+        @Override
+        public String namespace() {
+            return execute.namespace();
+        }
+    }
+
     /// A command name with its arguments.
     @Encoded
     record Invocation(List<byte[]> arguments) {

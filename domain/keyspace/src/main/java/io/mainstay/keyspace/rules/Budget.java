@@ -22,6 +22,13 @@ public final class Budget {
     /// Keeps the longest command well below the timeout of the writes that wait for it.
     private static final int MAX_BULK_SHARES = 24;
 
+    /// A script that never ends blocks the keyspace for several seconds at this size.
+    private static final int MAX_SCRIPT_STEP_SHARES = 56;
+
+    private static final int MAX_SCRIPT_MEMORY_SHARES = 64;
+    private static final int SCRIPT_MEMORY_MIB_PER_SHARE = 10;
+    private static final int SCRIPT_REPLY_BYTES_PER_SHARE = 4 << 20;
+
     private static final int STEPS_PER_BULK_WRITE = 30;
     private static final int MIN_REQUEST_BYTES = 16 << 20;
     private static final int MAX_REQUEST_BYTES = 60 << 20;
@@ -30,7 +37,9 @@ public final class Budget {
     private final long heapBytes;
     private long maxSteps;
     private int stepsPerBulkWrite = STEPS_PER_WRITE;
-    private final int scriptMemoryMib;
+    private int scriptMemoryMib;
+    private int maxReplyBytes = Execution.MAX_REPLY_BYTES;
+    private boolean isLargeScript;
     private long remaining;
 
     public Budget(long steps) {
@@ -74,6 +83,28 @@ public final class Budget {
             remaining += bulkSteps - maxSteps;
             maxSteps = bulkSteps;
         }
+    }
+
+    /// Lets the limits of a request that is one script grow with a heap of 512 MiB or more. Call before any charge.
+    public void allowLargeScript() {
+        int shares = Math.clamp(heapBytes / HEAP_BYTES_PER_SHARE, 1, MAX_SCRIPT_MEMORY_SHARES);
+        isLargeScript = true;
+        if (shares >= MAX_SHARES) {
+            maxSteps = MAX_STEPS / MAX_SHARES * Math.min(shares, MAX_SCRIPT_STEP_SHARES);
+            remaining = maxSteps;
+            scriptMemoryMib = SCRIPT_MEMORY_MIB_PER_SHARE * shares;
+            maxReplyBytes = Math.max(maxReplyBytes, SCRIPT_REPLY_BYTES_PER_SHARE * shares);
+        }
+    }
+
+    /// Whether each byte of a script's reply costs a step, which bounds the replies of a whole
+    /// transaction. The limit on its memory bounds that of a single script.
+    public boolean chargesReplyBytes() {
+        return !isLargeScript;
+    }
+
+    int maxReplyBytes() {
+        return maxReplyBytes;
     }
 
     /// Charges for the members of a new collection that shares their names with stored ones.

@@ -158,7 +158,7 @@ public final class Execution extends KeyspaceEditor {
         String error;
         try {
             Reply reply = request.get();
-            requireReplyFits(ReplySize.of(reply));
+            requireReplyFits(ReplySize.of(reply), budget().maxReplyBytes());
             return reply;
         } catch (ExecutionAbortedException e) {
             error = String.valueOf(e.getMessage());
@@ -232,10 +232,14 @@ public final class Execution extends KeyspaceEditor {
     }
 
     public static void requireReplyFits(long bytes) {
-        if (bytes > MAX_REPLY_BYTES) {
+        requireReplyFits(bytes, MAX_REPLY_BYTES);
+    }
+
+    private static void requireReplyFits(long bytes, int maxBytes) {
+        if (bytes > maxBytes) {
             throw new ExecutionAbortedException(
                     "ERR reply exceeds the limit of "
-                            + MAX_REPLY_BYTES
+                            + maxBytes
                             + " bytes, and the command had no effect; read a smaller range");
         }
     }

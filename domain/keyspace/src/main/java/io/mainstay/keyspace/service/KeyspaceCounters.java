@@ -13,6 +13,7 @@ final class KeyspaceCounters {
     final LongAdder misses = new LongAdder();
     final LongAdder expiredKeys = new LongAdder();
     final LongAdder evictedKeys = new LongAdder();
+    final FailingScripts failingScripts = new FailingScripts();
     private final Map<DatabaseId, Map<Integer, Long>> evictions = new ConcurrentHashMap<>();
 
     void onApplied(int group, AppliedEffects effects) {

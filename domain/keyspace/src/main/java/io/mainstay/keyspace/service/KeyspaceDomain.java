@@ -11,6 +11,7 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.domain.RecoveryCheck;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -27,6 +28,7 @@ import io.mainstay.keyspace.placement.GroupUsage;
 import io.mainstay.keyspace.placement.KeyGroups;
 import io.mainstay.keyspace.placement.KeyRecoveryCheck;
 import io.mainstay.keyspace.placement.PlacedKeyGroups;
+import io.mainstay.platform.Clock;
 import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
@@ -121,7 +123,7 @@ public final class KeyspaceDomain implements Domain {
         server.start(services.get(ServiceRuntime.class));
         started = server;
         services.register(KeyspaceService.class, server);
-        addChecks(services.get(HealthChecks.class), server);
+        addChecks(services.get(HealthChecks.class), server, context.platform().clock());
     }
 
     private static void measure(StoreMemory keys, HostedGroups hosted) {
@@ -148,7 +150,7 @@ public final class KeyspaceDomain implements Domain {
                                                         database.namespace(), database.bytes())));
     }
 
-    private static void addChecks(HealthChecks checks, KeyspaceServer server) {
+    private static void addChecks(HealthChecks checks, KeyspaceServer server, Clock clock) {
         checks.addClusterCheck(
                 "redis-near-limit",
                 "Redis keys that cannot be evicted are near the memory limit, above which writes that add data are rejected",
@@ -163,6 +165,11 @@ public final class KeyspaceDomain implements Domain {
                                 .filter(row -> server.home.isLeader() && !row.problem().isEmpty())
                                 .map(row -> row.namespace() + ": " + row.problem())
                                 .toList());
+        checks.addClusterCheck(
+                "redis-script-failing",
+                "Redis scripts keep exceeding a limit, and have no effect",
+                "Make them process fewer elements at a time, or raise the heap of all nodes. Their clients get the limit in the error.",
+                () -> server.hosted.counters.failingScripts.find(clock.nanoTime()));
         checks.addNodeCheck(
                 "redis-replica-diverged",
                 "The Redis keys differed from the other replicas, so clients of this node may have got wrong replies",
@@ -243,6 +250,11 @@ public final class KeyspaceDomain implements Domain {
         @Override
         public boolean hasLevel6() {
             return context.placement().placement().level() >= FormatLevel.V0_4;
+        }
+
+        @Override
+        public FeatureGate features() {
+            return context.placement();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.keyspace.placement.KeyGroups;
@@ -35,6 +36,8 @@ interface KeyspaceHost {
 
     /// Whether all nodes understand format level 6.
     boolean hasLevel6();
+
+    FeatureGate features();
 
     /// Tries to create the raft group if it does not exist.
     void requestGroup();

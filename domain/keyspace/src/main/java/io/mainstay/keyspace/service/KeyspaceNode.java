@@ -178,7 +178,12 @@ final class KeyspaceNode {
         this.hosted = hosted;
         KeyspaceReplica attached =
                 new KeyspaceReplica(
-                        hosted.group(), hosted.machine(), clock, this::limitFor, counters);
+                        hosted.group(),
+                        hosted.machine(),
+                        clock,
+                        this::limitFor,
+                        counters,
+                        host.features());
         DigestVerifier digests = new DigestVerifier(attached, host);
         hosted.machine()
                 .observe(

@@ -1,6 +1,8 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -9,6 +11,7 @@ import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.rules.script.ScriptCommands;
 import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceMachine;
@@ -44,6 +47,7 @@ final class KeyspaceReplica {
     volatile long loadedMs;
 
     private final Clock clock;
+    private final FeatureGate features;
     private final ToLongFunction<Execute> sharedLimitBytes;
     private final CommandBatcher<CommandOutcome> batcher;
 
@@ -56,7 +60,9 @@ final class KeyspaceReplica {
             KeyspaceMachine machine,
             Clock clock,
             ToLongFunction<Execute> sharedLimitBytes,
-            KeyspaceCounters counters) {
+            KeyspaceCounters counters,
+            FeatureGate features) {
+        this.features = features;
         this.counters = counters;
         this.sharedLimitBytes = sharedLimitBytes;
         this.group = group;
@@ -89,8 +95,31 @@ final class KeyspaceReplica {
             done.accept(CommandOutcome.of(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES)));
         } else {
             batcher.submit(
-                    chain, KeyspaceCommand.CODEC.levelOf(limited), bytes, mayUseDiskReserve, done);
+                    chain,
+                    KeyspaceCommand.CODEC.levelOf(limited),
+                    bytes,
+                    mayUseDiskReserve,
+                    observingScript(command, done));
         }
+    }
+
+    private static boolean isScript(Execute execute) {
+        return !execute.isTransaction()
+                && ScriptCommands.isWritingScript(
+                        execute.invocations().getFirst().arguments().getFirst());
+    }
+
+    private Consumer<CommandOutcome> observingScript(
+            KeyspaceCommand command, Consumer<CommandOutcome> done) {
+        KeyspaceCommand request =
+                command instanceof KeyspaceCommand.Routed routed ? routed.command() : command;
+        if (!(request instanceof Execute execute && isScript(execute))) {
+            return done;
+        }
+        return outcome -> {
+            counters.failingScripts.onReply(execute, outcome.reply(), clock.nanoTime());
+            done.accept(outcome);
+        };
     }
 
     /// Writes a command of the node itself. It shares the clients' proposals unless the disk is full.
@@ -123,6 +152,9 @@ final class KeyspaceReplica {
             return command;
         }
         long limitBytes = sharedLimitBytes.applyAsLong(execute);
+        if (isScript(execute) && features.isEnabled(Feature.SCALED_SCRIPT_LIMITS)) {
+            return new KeyspaceCommand.ExecuteScript(limitBytes, execute);
+        }
         return limitBytes < view().memory().maxBytes()
                 ? new KeyspaceCommand.ExecuteWithin(limitBytes, execute)
                 : command;

@@ -198,6 +198,11 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             case Execute execute -> run(execute, begin(execute, Long.MAX_VALUE).confineTo(slot));
             case ExecuteWithin(long limitBytes, Execute execute) ->
                     run(execute, begin(execute, limitBytes).confineTo(slot));
+            case KeyspaceCommand.ExecuteScript(long limitBytes, Execute execute) -> {
+                Execution execution = begin(execute, limitBytes).confineTo(slot);
+                execution.budget().allowLargeScript();
+                yield run(execute, execution);
+            }
             case KeyspaceCommand.Pop pop -> editor.pop(pop, sequence);
             case SetPolicy(String namespace, int database, EvictionPolicy policy) -> {
                 memory = memory.withPolicy(new DatabaseId(namespace, database), policy);

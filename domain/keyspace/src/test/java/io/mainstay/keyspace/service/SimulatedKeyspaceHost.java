@@ -1,6 +1,8 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -70,6 +72,11 @@ class SimulatedKeyspaceHost implements KeyspaceHost, KeyGroups {
     @Override
     public boolean hasLevel6() {
         return true;
+    }
+
+    @Override
+    public FeatureGate features() {
+        return () -> hasLevel6() ? FormatLevel.NEWEST : FormatLevel.V0_3;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.rules.script;
 
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.lua.runtime.LuaBudget;
 import io.mainstay.lua.runtime.LuaState;
 import io.mainstay.lua.runtime.LuaTable;
@@ -17,7 +18,12 @@ import java.util.List;
 /// Converts between replies and Lua values.
 ///
 /// @param isResp3 the script's choice with `redis.setresp`, which is independent of the client's
-record LuaReplyConverter(LuaState lua, boolean isResp3) {
+/// @param chargesBytes see [io.mainstay.keyspace.rules.Budget#chargesReplyBytes]
+record LuaReplyConverter(LuaState lua, boolean isResp3, boolean chargesBytes) {
+
+    LuaReplyConverter(LuaState lua, Execution execution) {
+        this(lua, execution.isResp3(), execution.budget().chargesReplyBytes());
+    }
 
     private static final int MAX_DEPTH = 100;
 
@@ -141,7 +147,7 @@ record LuaReplyConverter(LuaState lua, boolean isResp3) {
     }
 
     private String copied(String text) {
-        lua.budget().step(text.length());
+        lua.budget().step(chargesBytes ? text.length() : 0);
         lua.budget().allocate(text.length());
         return text;
     }

@@ -191,6 +191,6 @@ final class RedisLuaLibrary {
     }
 
     private static LuaReplyConverter converter(LuaArguments args) {
-        return new LuaReplyConverter(args.lua(), run(args).execution().isResp3());
+        return new LuaReplyConverter(args.lua(), run(args).execution());
     }
 }

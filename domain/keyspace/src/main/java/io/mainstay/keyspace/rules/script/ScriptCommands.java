@@ -6,6 +6,7 @@ import static io.mainstay.keyspace.api.CommandFlag.OTHER_DATABASES;
 import static io.mainstay.keyspace.api.CommandFlag.REPLICATED;
 import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 
+import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.Reply;
@@ -16,6 +17,7 @@ import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.ScriptCache;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -29,9 +31,28 @@ public final class ScriptCommands {
     /// client may need a script to release a lock.
     private static final int RESERVED_BYTES = 2 << 20;
 
+    private static final Set<String> WRITING_SCRIPTS = Set.of("eval", "evalsha", "fcall");
+
     static final CompiledScriptCache COMPILED = new CompiledScriptCache();
 
     private ScriptCommands() {}
+
+    /// Whether a command runs a script or function that may write.
+    public static boolean isWritingScript(byte[] name) {
+        return name.length > 0
+                && "eEfF".indexOf(name[0]) >= 0
+                && WRITING_SCRIPTS.contains(Bytes.latin1(name).toLowerCase(Locale.ROOT));
+    }
+
+    /// Returns the SHA-1 of the script that a command runs, or the name of its function.
+    public static String nameOf(byte[][] command) {
+        if (command.length < 2) {
+            return "";
+        }
+        return Bytes.latin1(command[0]).equalsIgnoreCase("eval")
+                ? CompiledScript.sha1(command[1])
+                : Bytes.latin1(Arrays.copyOf(command[1], Math.min(command[1].length, 100)));
+    }
 
     public static void addTo(CommandTable table) {
         table.family("scripting");

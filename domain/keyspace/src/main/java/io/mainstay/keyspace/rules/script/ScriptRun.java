@@ -188,7 +188,7 @@ final class ScriptRun {
                 LuaFreezer.freeze(function, lua.budget());
                 result = lua.callForValue(function, keys, arguments);
             }
-            return new LuaReplyConverter(lua, execution.isResp3()).toReply(result);
+            return new LuaReplyConverter(lua, execution).toReply(result);
         } catch (LuaException e) {
             String message = messageOf(e);
             String position = lua.position(0) == null ? lua.position(1) : lua.position(0);
