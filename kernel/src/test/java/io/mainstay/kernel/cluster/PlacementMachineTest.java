@@ -53,13 +53,13 @@ class PlacementMachineTest {
     @Test
     void levelOnlyRisesAndNamesTheRequiredRelease() {
         apply(machine, new Bootstrap(OWN.withLevel(2, "0.1")));
-        apply(machine, new Raise(7, "0.9"));
+        apply(machine, new Raise(70, "0.9"));
         apply(machine, new Raise(6, "0.8"));
-        assertThat(machine.applied().level()).isEqualTo(7);
+        assertThat(machine.applied().level()).isEqualTo(70);
         assertThat(machine.applied().requiredReleaseSuffix()).isEqualTo(", 0.9");
-        assertThatThrownBy(() -> machine.decode(7, ByteBuffer.allocate(1)))
+        assertThatThrownBy(() -> machine.decode(70, ByteBuffer.allocate(1)))
                 .isInstanceOf(NewerFormatException.class)
-                .hasMessageContaining("format level 7");
+                .hasMessageContaining("format level 70");
     }
 
     @Test

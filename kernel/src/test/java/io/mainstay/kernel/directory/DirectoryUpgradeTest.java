@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -286,7 +287,9 @@ class DirectoryUpgradeTest {
         SimDisk disk = oldDirectory();
         String known = new String(disk.content("identity"), StandardCharsets.UTF_8);
         disk.replace(
-                "identity", known.replace("format=2", "format=7").getBytes(StandardCharsets.UTF_8));
+                "identity",
+                known.replace("format=2", "format=" + (FormatLevel.NEWEST + 1))
+                        .getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(() -> open(disk))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("a later release of Mainstay wrote this data directory");

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Requester;
 import io.mainstay.kernel.group.transport.RaftFrame;
 
 import org.junit.jupiter.api.AfterEach;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -86,6 +88,54 @@ class QuietClusterSimulationTest {
         frames.remove(RaftFrame.HEARTBEAT_REQUEST);
         frames.remove(RaftFrame.HEARTBEAT_RESPONSE);
         return frames;
+    }
+
+    /// Returns the list that receives the outcome.
+    private List<ProposalOutcome> submit(SimNode node, Requester client) {
+        List<ProposalOutcome> outcomes = new ArrayList<>();
+        Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcomes::add);
+        SimWorkload.Command command = simulation.workload.command(0, 1, new SplittableRandom(1));
+        proposal.add(command.machine(), command.version(), command.bytes());
+        proposal.addRequester(client);
+        node.group(0).submit(proposal, false);
+        node.afterStep();
+        return outcomes;
+    }
+
+    @Test
+    void writeAtAnIsolatedNodeIsNotSentAfterThePartition() throws IOException {
+        start(1);
+        SimNode alone = follower(0);
+        simulation.network.isolate(alone.id);
+        run(2_000);
+        simulation.network.detectPartitions(alone.id);
+        List<ProposalOutcome> outcomes = submit(alone, () -> false);
+        run(1_500);
+        simulation.network.heal();
+        run(5_000);
+
+        assertThat(outcomes).singleElement().isNotInstanceOf(ProposalOutcome.Applied.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeWaitsThroughAnElectionUnlessItsClientIsGone(boolean isGone) throws IOException {
+        start(1);
+        SimNode follower = follower(0);
+        simulation.network.isolate(leaders().getFirst().id);
+        List<ProposalOutcome> outcomes = submit(follower, () -> isGone);
+        run(5_000);
+
+        assertThat(outcomes.getFirst() instanceof ProposalOutcome.Applied).isEqualTo(!isGone);
+    }
+
+    @Test
+    void writeOfAClientThatDoesNotWaitIsApplied() throws IOException {
+        start(1);
+        List<ProposalOutcome> outcomes = submit(follower(0), () -> true);
+        run(1_000);
+
+        assertThat(outcomes).singleElement().isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test

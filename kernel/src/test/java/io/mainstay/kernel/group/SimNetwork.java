@@ -99,6 +99,11 @@ final class SimNetwork {
             }
 
             @Override
+            public boolean canReach(int to, int group) {
+                return !(partitioned[from.id][to] && detected[from.id][to]);
+            }
+
+            @Override
             public boolean sharesHeartbeats(int to) {
                 return to != mix.olderNode && from.id != mix.olderNode;
             }
@@ -335,6 +340,11 @@ final class SimNetwork {
             partitioned[node][other] = other != node;
             partitioned[other][node] = other != node;
         }
+    }
+
+    /// Closes a node's connections across the present partitions, as their idle timeout does.
+    void detectPartitions(int node) {
+        java.util.Arrays.fill(detected[node], true);
     }
 
     void heal() {
