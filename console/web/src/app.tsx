@@ -5,7 +5,7 @@ import { linkBack, useHashLocation } from "./hash-router";
 import { chooseLanguage, fromNode, language, LANGUAGES, t } from "./i18n";
 import { live, useLive } from "./live";
 import { NamespaceSwitcher, useSelectedNamespace } from "./namespace-switcher";
-import { PAGES, SECTIONS, type ConsolePage } from "./pages";
+import { PAGES, SECTIONS, type ConsolePage, visiblePages } from "./pages";
 import { SignIn } from "./signin";
 import { useTheme, type Theme } from "./theme";
 
@@ -13,7 +13,7 @@ export function App() {
   const { connection, overview } = useLive();
   const [name, ...names] = useHashLocation().names;
   const namespace = useSelectedNamespace();
-  const page = PAGES.find((each) => each.name === name) ?? PAGES[0];
+  const page = visiblePages().find((each) => each.name === name) ?? PAGES[0];
   useEffect(() => {
     document.title = `${page.title} · ${overview?.node ?? "Mainstay"}`;
   }, [page, overview?.node]);
@@ -59,8 +59,8 @@ function Sidebar({ page }: { page: ConsolePage }) {
         <nav aria-label={t("Pages")}>
           {Object.entries(SECTIONS).map(([section, heading]) => (
             <Fragment key={section}>
-              {section !== "" && <span class="section">{heading}</span>}
-              {PAGES.filter((each) => each.section === section).map((each) => (
+              {section !== "" && visiblePages().some((each) => each.section === section) && <span class="section">{heading}</span>}
+              {visiblePages().filter((each) => each.section === section).map((each) => (
                 <a key={each.name} href={linkBack(each.name)} aria-current={each === page ? "page" : undefined}>
                   {each.title}
                 </a>

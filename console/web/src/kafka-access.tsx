@@ -1,18 +1,21 @@
 import { useState } from "preact/hooks";
-import type { ClientQuota, KafkaAcl } from "./api/schema";
+import type { AclPattern, ClientQuota, KafkaAcl } from "./api/schema";
 import { type Column, PolledList } from "./data-table";
 import { Dialog, InputError } from "./dialog";
 import { bytes, pluralize, rateOf } from "./format";
 import { Check, Choice, Field, textOf } from "./forms";
 import { fromNode, t, tx } from "./i18n";
+import { useListControls } from "./paging";
+import { usePolled } from "./polling";
 import { Text } from "./text";
 import { topicApi } from "./topic-api";
 
+const POLL_INTERVAL_MS = 3_000;
 const OPERATIONS = ["read", "write", "describe", "create", "delete", "alter", "describe_configs", "alter_configs", "all"];
 
 const label = (code: string) => fromNode(code.replaceAll("_", " "));
 
-function resourceOf(acl: KafkaAcl) {
+function resourceOf(acl: AclPattern) {
   const values = { resource: label(acl.resource), name: <Text value={acl.name} /> };
   return acl.pattern === "prefixed" ? tx("{resource}s starting with {name}", values) : <><span class="faint">{values.resource}</span> {values.name}</>;
 }
@@ -46,9 +49,10 @@ export function Acls({ topic = "" }: { topic?: string }) {
   ];
   return (
     <>
-      <PolledList total={(n) => pluralize(n, "ACL")} search={t("Find ACLs")} noMatch={t("No ACL matches the search.")} read={(query) => topicApi.acls(query, topic)} epoch={epoch} columns={columns} keyOf={(each) => JSON.stringify(each)} empty={t("No ACLs. A resource without ACLs is open to all users, within the limits of their role.")}>
+      <PolledList total={(n) => pluralize(n, "ACL")} search={t("Find ACLs")} noMatch={t("No ACL matches the search.")} read={(query) => topicApi.acls(query, topic)} epoch={epoch} columns={columns} keyOf={(each) => JSON.stringify(each)} empty={t("No ACLs. A resource that is not closed is open to all users, within the limits of their role.")}>
         <button type="button" onClick={() => setAdding(true)}>{t("New ACL…")}</button>
       </PolledList>
+      <ClosedResources topic={topic} aclEpoch={epoch} />
       {isAdding && (
         <Dialog title={t("New ACL")} action={t("Add")} close={() => setAdding(false)} run={add}>
           <div class="pairs">
@@ -69,7 +73,33 @@ export function Acls({ topic = "" }: { topic?: string }) {
       {removed !== null && (
         <Dialog title={t("Remove ACL")} action={t("Remove")} danger close={() => setRemoved(null)} run={() => change([], [removed])}>
           <p>{tx("{principal}: {permission} {operation} on {resource}", { principal: <Text value={removed.principal} />, permission: fromNode(removed.permission), operation: label(removed.operation), resource: resourceOf(removed) })}</p>
-          <p>{t("Removing the last ACL of a resource opens it to all users.")}</p>
+          <p>{t("A resource that loses its last allow entry stays closed until you open it.")}</p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+/** Lists the resources that have lost their last allow entry, if there are any. */
+function ClosedResources({ topic, aclEpoch }: { topic: string; aclEpoch: number }) {
+  const [epoch, setEpoch] = useState(0);
+  const [opened, setOpened] = useState<AclPattern | null>(null);
+  const { part } = useListControls("name");
+  const { value: first } = usePolled("closed " + topic, () => topicApi.closed(part, topic), epoch + aclEpoch, POLL_INTERVAL_MS);
+  const open = async (pattern: AclPattern) => {
+    await topicApi.open(pattern);
+    setEpoch(epoch + 1);
+  };
+  const columns: Column<AclPattern>[] = [
+    { title: t("Resource"), sort: "name", kind: "name", cell: resourceOf },
+    { title: "", cell: (each) => <div class="buttons"><button type="button" class="danger" onClick={() => setOpened(each)}>{t("Open to all…")}</button></div> },
+  ];
+  return first === null || first.total === 0 ? null : (
+    <>
+      <PolledList total={(n) => t("Closed resources: {n}", { n })} search={t("Find closed resources")} noMatch={t("No closed resource matches the search.")} read={(query) => topicApi.closed(query, topic)} epoch={epoch + aclEpoch} columns={columns} keyOf={(each) => JSON.stringify(each)} empty="" />
+      {opened !== null && (
+        <Dialog title={t("Open resource")} action={t("Open to all")} danger close={() => setOpened(null)} run={() => open(opened)}>
+          <p>{tx("This opens {resource} to all users, within the limits of their role and of other ACLs.", { resource: resourceOf(opened) })}</p>
         </Dialog>
       )}
     </>

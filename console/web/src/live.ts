@@ -153,6 +153,11 @@ export class Live {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
   }
 
+  /** Whether the user may see only status and metrics. */
+  get isMonitor(): boolean {
+    return this.session?.role === "MONITOR";
+  }
+
   /** Whether messaging requires authentication and no user is signed in. */
   get needsUser(): boolean {
     return this.session !== null && this.session.users && this.session.user === "";
@@ -258,6 +263,9 @@ export class Live {
   }
 
   private openEvents() {
+    if (this.isMonitor) {
+      return;
+    }
     const events = api.events(this.namespace);
     this.stream = events;
     const invalidate = () => {

@@ -31,6 +31,8 @@ export const topicApi = {
   /** @param topic empty for all ACLs */
   acls: (query: ListQuery, topic: string) => call<Page<schema.KafkaAcl>>("GET", `messaging/acls?${listQuery(query)}&topic=${name(topic)}`),
   changeAcls: (change: schema.KafkaAclChange) => call<unknown>("POST", "messaging/acls", change),
+  closed: (query: ListQuery, topic: string) => call<Page<schema.AclPattern>>("GET", `messaging/acls/closed?${listQuery(query)}&topic=${name(topic)}`),
+  open: (pattern: schema.AclPattern) => call<unknown>("POST", "messaging/acls/open", pattern),
   quotas: (query: ListQuery) => call<Page<schema.ClientQuota>>("GET", "messaging/quotas?" + listQuery(query)),
   putQuota: (quota: schema.ClientQuota) => call<unknown>("PUT", "messaging/quotas", quota),
 };

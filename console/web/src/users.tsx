@@ -18,7 +18,8 @@ const ALL = ".*";
 const ROLES = {
   ADMIN: t("admin: full access"),
   OPERATOR: t("operator: full access except users"),
-  VIEWER: t("viewer: read access except users"),
+  VIEWER: t("viewer: read access except users and secrets"),
+  MONITOR: t("monitor: status and metrics only"),
   SERVICE: t("service: registers applications"),
   CLIENT: t("client: queues only"),
 };

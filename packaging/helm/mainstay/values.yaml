@@ -53,7 +53,7 @@ externalKafka:
   serviceAnnotations: {}
 
 serviceMonitor:
-  # A Secret whose key `token` is the token of a VIEWER. Setting it creates a ServiceMonitor.
+  # A Secret whose key `token` is the token of a MONITOR. Setting it creates a ServiceMonitor.
   tokenSecret: ""
   # The key of the CA in tls.secret; empty for a public CA.
   caKey: ca.crt

@@ -11,7 +11,7 @@ export type Clause =
         [k: string]: unknown;
       };
     };
-export type Role = "ADMIN" | "OPERATOR" | "VIEWER" | "SERVICE" | "CLIENT";
+export type Role = "ADMIN" | "OPERATOR" | "VIEWER" | "SERVICE" | "CLIENT" | "MONITOR";
 export type Password = string;
 export type Status = "UP" | "DOWN" | "STARTING" | "OUT_OF_SERVICE" | "UNKNOWN";
 /**
@@ -1169,7 +1169,7 @@ export interface Access {
    */
   users: boolean;
   /**
-   * For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.
+   * For each port and for `messaging`: `users`, `users and open networks`, or a description of the clients that are accepted without credentials.
    */
   openTo: {
     [k: string]: string;
@@ -1185,7 +1185,7 @@ export interface Access {
    */
   networks: NetworkRule[];
   /**
-   * The clients that connected to an open port.
+   * The clients that connected to an open port or from an open network.
    *
    * @maxItems 1000
    */
@@ -1205,7 +1205,7 @@ export interface NetworkRule {
   namespace: string;
 }
 /**
- * The clients with one name on a port that requires no credentials.
+ * The clients with one name that need no credentials, on an open port or by a network rule.
  */
 export interface AnonymousClient {
   /**
@@ -1224,6 +1224,14 @@ export interface AnonymousClient {
    * Number of instances or connections.
    */
   count: number;
+  /**
+   * The name by which a request to close ports knows their protocol.
+   */
+  listener: string;
+  /**
+   * The networks of the rules that admit them.
+   */
+  networks: string[];
 }
 /**
  * The ports that were closed or opened.
@@ -2541,6 +2549,23 @@ export interface KafkaAcl {
    * `allow` or `deny`.
    */
   permission: string;
+}
+/**
+ * The resources that a Kafka ACL applies to.
+ */
+export interface AclPattern {
+  /**
+   * `topic`, `group` or `transactional_id`.
+   */
+  resource: string;
+  /**
+   * `literal` or `prefixed`.
+   */
+  pattern: string;
+  /**
+   * A name, a prefix, or `*`.
+   */
+  name: string;
 }
 /**
  * Up to 100 ACLs to add, and 100 to remove.

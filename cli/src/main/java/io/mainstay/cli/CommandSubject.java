@@ -16,7 +16,7 @@ public enum CommandSubject {
     QUEUES(
             "Queues",
             "queue exchange binding vhost policy connection definitions publish peek consume tail mqtt jms"),
-    TOPICS("Topics", "topic group rocketmq"),
+    TOPICS("Topics", "topic group acl rocketmq"),
     TRANSACTIONS("Transactions and jobs", "transaction"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
     REDIS("Redis", "redis"),

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
@@ -49,6 +50,8 @@ public final class StatusCommand extends AdminCommand {
 
     /// The value that a node reports for a listener that requires no credentials.
     private static final String OPEN_ACCESS = "everybody on this machine";
+
+    private static final String NETWORK_ACCESS = "users and open networks";
 
     /// Row labels for the JSON fields whose names are not the standard terms.
     private static final Map<String, String> ROW_LABELS =
@@ -128,18 +131,31 @@ public final class StatusCommand extends AdminCommand {
         if (!(CliJson.member(overview, "access") instanceof Map<?, ?> access)) {
             return "";
         }
-        String ports =
-                access.entrySet().stream()
-                        .filter(port -> OPEN_ACCESS.equals(port.getValue()))
-                        .map(port -> TextTable.text(port.getKey()))
-                        .collect(Collectors.joining(", "));
-        return ports.isEmpty()
-                ? ""
-                : "Open to "
-                        + OPEN_ACCESS
-                        + ": "
-                        + ports
-                        + ". 'mainstay access close' requires authentication on one listener, 'mainstay user create' on all.";
+        StringJoiner lines = new StringJoiner("\n");
+        String local = portsOpenTo(OPEN_ACCESS, access);
+        if (!local.isEmpty()) {
+            lines.add(
+                    "Open to "
+                            + OPEN_ACCESS
+                            + ": "
+                            + local
+                            + ". 'mainstay access close' requires authentication on one listener, 'mainstay user create' on all.");
+        }
+        String ruled = portsOpenTo(NETWORK_ACCESS, access);
+        if (!ruled.isEmpty()) {
+            lines.add(
+                    "Open to some networks without credentials: "
+                            + ruled
+                            + ". 'mainstay access show' lists the networks.");
+        }
+        return lines.toString();
+    }
+
+    private static String portsOpenTo(String audience, Map<?, ?> access) {
+        return access.entrySet().stream()
+                .filter(port -> audience.equals(port.getValue()))
+                .map(port -> TextTable.text(port.getKey()))
+                .collect(Collectors.joining(", "));
     }
 
     static long number(@Nullable Object overview, String path) {

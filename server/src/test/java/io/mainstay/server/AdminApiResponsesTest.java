@@ -145,6 +145,12 @@ class AdminApiResponsesTest {
                 "{'add':[{'resource':'topic','pattern':'literal','name':'"
                         + name
                         + "','principal':'User:*','host':'*','operation':'all','permission':'allow'}]}");
+        String revoked =
+                "[{'resource':'group','pattern':'literal','name':'closed-"
+                        + name
+                        + "','principal':'User:*','host':'*','operation':'all','permission':'allow'}]}";
+        change("POST", "/messaging/acls", "{'add':" + revoked);
+        change("POST", "/messaging/acls", "{'remove':" + revoked);
         // The first request creates the offsets topic, which the coordinator then loads.
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(

@@ -15,7 +15,7 @@ import java.util.Map;
 @Command(
         name = "close",
         description =
-                "Requires authentication on the given listeners, and removes their network rules. Lists the unauthenticated clients first, and prompts for confirmation on a terminal.",
+                "Requires authentication on the given listeners, and removes their network rules. Lists the connected clients that will be rejected first, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay access close eureka --user root",
@@ -42,6 +42,7 @@ final class ClosePortsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
+        warnOrConfirm(yes, LockoutWarnings.forClosing(client, ports, networks));
         if (!networks.isEmpty()) {
             printResult(
                     client.put(
@@ -53,7 +54,7 @@ final class ClosePortsCommand extends AdminCommand {
                             + String.join(", ", ports));
             return ExitCode.OK;
         }
-        warnOrConfirm(yes, LockoutWarnings.forClosing(client, ports));
+
         Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("close", ports));
         printResult(response, "authentication required on: " + String.join(", ", ports));
         return ExitCode.OK;

@@ -5,6 +5,7 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
+import io.mainstay.common.outbound.IpNetwork;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,21 +24,58 @@ public final class LockoutWarnings {
 
     static final String ACCESS_PATH = "/access";
     private static final int MAX_NAMES = 20;
+
+    /// Begins the audience of a listener that requires credentials outside its open networks.
     private static final String USERS = "users";
 
     private LockoutWarnings() {}
 
     /// Returns the warning for closing these listeners; empty if no client is affected.
-    static String forClosing(AdminClient client, Collection<String> ports) {
-        return warning(client.get(ACCESS_PATH), ports);
+    ///
+    /// @param networks those whose rules are removed; empty to close the listeners to all
+    static String forClosing(AdminClient client, Collection<String> ports, List<String> networks) {
+        Object response = client.get(ACCESS_PATH);
+        Predicate<Object> isOfPorts =
+                one ->
+                        ports.contains(CliJson.member(one, "listener"))
+                                || ports.contains(CliJson.member(one, "port"));
+        if (networks.isEmpty()) {
+            return warning(response, ports, isOfPorts);
+        }
+        List<IpNetwork> removed;
+        try {
+            removed = networks.stream().map(IpNetwork::parse).toList();
+        } catch (IllegalArgumentException invalid) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(invalid.getMessage()));
+        }
+        return warning(
+                response,
+                ports,
+                isOfPorts.and(
+                        one ->
+                                requiresUsers(
+                                                CliJson.member(
+                                                        CliJson.member(response, "openTo"),
+                                                        "" + CliJson.member(one, "port")))
+                                        && CliJson.list(one, "networks").stream()
+                                                .allMatch(
+                                                        network ->
+                                                                removed.contains(
+                                                                        IpNetwork.parse(
+                                                                                "" + network)))));
+    }
+
+    private static boolean requiresUsers(@Nullable Object audience) {
+        return String.valueOf(audience).startsWith(USERS);
     }
 
     /// The effect of a new user on clients without credentials.
     ///
     /// @param ports the listeners that will require credentials
     /// @param warning empty if no client is affected
-    public record Lockout(List<String> ports, String warning) {
-        public static final Lockout NONE = new Lockout(List.of(), "");
+    /// @param openNetworks the network rules, which stay in effect; empty if there are none
+    public record Lockout(List<String> ports, String warning, String openNetworks) {
+        public static final Lockout NONE = new Lockout(List.of(), "", "");
     }
 
     /// Returns the effect of adding a user whose role is not CLIENT. That closes all listeners except
@@ -57,17 +95,36 @@ public final class LockoutWarnings {
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
                     (port, audience) -> {
-                        if (!USERS.equals(audience)
+                        if (!requiresUsers(audience)
                                 && !CliJson.list(response, "keptOpen").contains(port)) {
                             closing.add("" + port);
                         }
                     });
         }
-        return new Lockout(closing, warning(response, closing));
+        Predicate<Object> isRejected =
+                one ->
+                        closing.contains(CliJson.member(one, "port"))
+                                && CliJson.list(one, "networks").isEmpty();
+        return new Lockout(closing, warning(response, closing, isRejected), openNetworks(response));
     }
 
-    private static String warning(@Nullable Object response, Collection<String> ports) {
-        String names = clientNames(response, ports::contains);
+    private static String openNetworks(@Nullable Object response) {
+        Map<String, StringJoiner> portsByNetwork = new LinkedHashMap<>();
+        for (Object rule : CliJson.list(response, "networks")) {
+            portsByNetwork
+                    .computeIfAbsent(
+                            TextTable.text(CliJson.member(rule, "network")),
+                            _ -> new StringJoiner(", "))
+                    .add(TextTable.text(CliJson.member(rule, "port")));
+        }
+        StringJoiner all = new StringJoiner("; ");
+        portsByNetwork.forEach((network, ports) -> all.add(network + " on " + ports));
+        return all.toString();
+    }
+
+    private static String warning(
+            @Nullable Object response, Collection<String> ports, Predicate<Object> isRejected) {
+        String names = clientNames(response, isRejected);
         List<?> gaps = CliJson.list(response, "warnings");
         if (ports.isEmpty() || (names.isEmpty() && gaps.isEmpty())) {
             return "";
@@ -85,13 +142,13 @@ public final class LockoutWarnings {
         return warning.toString();
     }
 
-    /// Lists the unauthenticated clients of the listeners by protocol, as in
+    /// Lists the unauthenticated clients by protocol, as in
     /// `eureka: ORDERS (3), CART (1); redis: 127.0.0.1 (2)`.
-    static String clientNames(@Nullable Object response, Predicate<Object> ports) {
+    static String clientNames(@Nullable Object response, Predicate<Object> isIncluded) {
         Map<Object, List<String>> byProtocol = new LinkedHashMap<>();
         for (Object one : CliJson.list(response, "clients")) {
             Object port = CliJson.member(one, "port");
-            if (port == null || !ports.test(port)) {
+            if (port == null || !isIncluded.test(one)) {
                 continue;
             }
             // A node before 0.4.0 names only the port.

@@ -47,7 +47,7 @@ final class OpenPortsCommand extends AdminCommand {
             names = "--role",
             paramLabel = "ROLE",
             description =
-                    "Role of these clients: operator, viewer, service or client. Required with --network.")
+                    "Role of these clients: operator, viewer, monitor, service or client. Required with --network.")
     private @Nullable String role;
 
     @Option(

@@ -37,7 +37,9 @@ final class ShowAccessCommand extends AdminCommand {
                             table.row(
                                     port,
                                     audience,
-                                    LockoutWarnings.clientNames(response, port::equals)));
+                                    LockoutWarnings.clientNames(
+                                            response,
+                                            one -> port.equals(CliJson.member(one, "port")))));
         }
         for (Object rule : CliJson.list(response, "networks")) {
             table.row(

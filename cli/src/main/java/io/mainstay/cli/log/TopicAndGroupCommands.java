@@ -8,6 +8,8 @@ public final class TopicAndGroupCommands {
     private TopicAndGroupCommands() {}
 
     public static CommandTree addTo(CommandTree tree) {
-        return tree.add("topic", TopicCli::new).add("group", ConsumerGroupCli::new);
+        return tree.add("topic", TopicCli::new)
+                .add("group", ConsumerGroupCli::new)
+                .add("acl", AclCli::new);
     }
 }

@@ -96,7 +96,8 @@ final class AddUserCommand extends UserAdminCommand {
                         + namespaceSuffix(namespaces)
                         + (home == null ? "" : ", with home " + home)
                         + secretLine(response, "password", "Password")
-                        + authenticationNotice(response, lockout.ports()));
+                        + authenticationNotice(response, lockout.ports())
+                        + networkNotice(lockout));
         return ExitCode.OK;
     }
 
@@ -110,5 +111,13 @@ final class AddUserCommand extends UserAdminCommand {
                         + name
                         + " with MAINSTAY_PASSWORD in the CLI,\nand http://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."
                 : "";
+    }
+
+    private static String networkNotice(LockoutWarnings.Lockout lockout) {
+        return lockout.openNetworks().isEmpty() || lockout.ports().isEmpty()
+                ? ""
+                : "\nThese networks still need no credentials: "
+                        + lockout.openNetworks()
+                        + ". 'mainstay access close' closes them.";
     }
 }

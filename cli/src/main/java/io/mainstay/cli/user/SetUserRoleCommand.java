@@ -16,7 +16,7 @@ import java.util.Map;
         footer = {
             "  mainstay user role ann operator --user root",
             "",
-            "ADMIN: full access. OPERATOR: everything except users. VIEWER: read-only, except users.",
+            "ADMIN: full access. OPERATOR: everything except users. VIEWER: reads data, but no secrets. MONITOR: reads status and metrics.",
             "SERVICE: for applications; registers and reads on the Eureka listener, with no access to the admin API.",
             "CLIENT: messaging only."
         })

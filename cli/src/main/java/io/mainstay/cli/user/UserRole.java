@@ -6,5 +6,6 @@ enum UserRole {
     OPERATOR,
     VIEWER,
     SERVICE,
-    CLIENT
+    CLIENT,
+    MONITOR
 }

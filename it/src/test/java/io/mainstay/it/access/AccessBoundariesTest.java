@@ -418,7 +418,7 @@ class AccessBoundariesTest {
     }
 
     @Test
-    void kafkaAclsApplyToBoundOperatorsOnTheAdminApi() throws Exception {
+    void kafkaAclsApplyToOperatorsOnTheAdminApi() throws Exception {
         createTopics("payroll");
         String records = "GET /messaging/topics/payroll/partitions/0/records";
         api("of-default", records, "", 200);
@@ -426,7 +426,8 @@ class AccessBoundariesTest {
 
         api("of-default", records, "", 403);
         api("of-default", "PUT /messaging/groups/g/topics/payroll", "{'to':'latest'}", 403);
-        assertThat(api("operator", records, "", 200)).contains("first");
+        api("operator", records, "", 403);
+        assertThat(api(ROOT, records, "", 200)).contains("first");
 
         allowRead("of-default", ResourceType.TOPIC, "payroll");
         api("of-default", records, "", 200);
@@ -464,11 +465,12 @@ class AccessBoundariesTest {
                 "POST /messaging/bindings",
                 "{'source':'amq.fanout','destination':'a-work'}",
                 403);
-        api("operator", "GET /messaging/queues/b-work/messages", "", 200);
+        api("operator", "GET /messaging/queues/b-work/messages", "", 403);
+        api(ROOT, "GET /messaging/queues/b-work/messages", "", 200);
     }
 
     @Test
-    void znodeAclsApplyToViewersAndBoundOperatorsOnTheAdminApi() throws Exception {
+    void znodeAclsApplyToViewersAndOperatorsOnTheAdminApi() throws Exception {
         String owner = "{'scheme':'digest','id':'ann:c2VjcmV0'}";
         String anyoneReads = "{'scheme':'world','id':'anyone','permissions':1}";
         String znode = " /coordination/znodes?path=";
@@ -481,7 +483,7 @@ class AccessBoundariesTest {
                 200);
         api("of-default", "PUT" + znode + "/plain", "{'text':'x'}", 200);
 
-        for (String user : List.of("viewer", "of-default")) {
+        for (String user : List.of("viewer", "of-default", "operator")) {
             api(user, "GET" + znode + "/private", "", 403);
             assertThat(api(user, "GET" + znode + "/notice", "", 200))
                     .contains("hello", "ann:x")
@@ -493,8 +495,8 @@ class AccessBoundariesTest {
             api(user, "POST /coordination/znodes/import", "{}", 403);
         }
         api("of-team-a", "DELETE" + znode + "/plain", "", 403);
-        assertThat(api("operator", "GET" + znode + "/private", "", 200)).contains("c2VjcmV0");
-        assertThat(api("operator", export, "{'path':'/private'}", 200)).contains("c2VjcmV0");
+        assertThat(api(ROOT, "GET" + znode + "/private", "", 200)).contains("c2VjcmV0");
+        assertThat(api(ROOT, export, "{'path':'/private'}", 200)).contains("c2VjcmV0");
     }
 
     @Test

@@ -144,7 +144,7 @@ class NacosLoginTest {
         for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
             assertThat(api.call(method + instance + asTeam).status()).as(method).isEqualTo(403);
         }
-        assertThat(api.ports("web" + asRoot)).containsExactly(1);
+        assertThat(api.ports("web namespaceId=default" + asRoot)).containsExactly(1);
     }
 
     @Test

@@ -80,7 +80,8 @@ class RocketMqAdminPermissionsTest {
                         "GET /rocketmq/groups/guarded/dead-letters",
                         "DELETE /rocketmq/groups/guarded/dead-letters")) {
             node.api("bound", request, "", 403);
-            node.api("unbound", request, "", 200);
+            node.api("unbound", request, "", 403);
+            node.api(SecuredNode.ROOT, request, "", 200);
         }
     }
 

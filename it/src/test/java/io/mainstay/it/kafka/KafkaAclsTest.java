@@ -188,7 +188,8 @@ class KafkaAclsTest {
 
             assertThat(root.describeAcls(AclBindingFilter.ANY).values().get()).hasSize(3);
             assertThat(root.deleteAcls(List.of(AclBindingFilter.ANY)).all().get()).hasSize(3);
-            send(bank, "orders");
+            assertThatThrownBy(() -> send(bank, "orders"))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
         }
     }
 

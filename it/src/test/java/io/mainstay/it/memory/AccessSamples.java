@@ -134,7 +134,7 @@ final class AccessSamples {
                         new AclsMachine(),
                         AclCommand.LEVEL,
                         1,
-                        _ -> AclCommand.CODEC.encode(new AclCommand(acls, List.of())));
+                        _ -> AclCommand.CODEC.encode(AclCommand.change(acls, List.of(), false)));
         return () -> machine.heapBytes().total();
     }
 

@@ -65,6 +65,9 @@ class NacosDefaultNamespaceTest {
             nacos.ok("POST " + PUBLIC + " content=public");
             nacos.ok("POST " + DEFAULT + " content=own");
             var naming = new NamingApi(node.nacosAddress());
+            // Makes the id an alias, as in an upgraded cluster.
+            new NacosScriptClient(node.nacosAddress())
+                    .ok("DELETE /v1/console/namespaces?namespaceId=default&confirm=true");
             client.call("registerInstance", "s", "127.0.0.2", 1);
             assertThat(naming.ports("s")).containsExactly(1);
             NamingApi.await("the problem", () -> isReported(node));

@@ -46,6 +46,9 @@ public interface Domain extends AutoCloseable {
     /// which has the groups that are not placed, and the first data group.
     default void afterRestore() throws IOException, InterruptedException {}
 
+    /// Runs after [#start] and before any client is served, on the node that has just bootstrapped a new cluster. Sets the defaults that would break an upgraded one.
+    default void afterBootstrap() throws IOException {}
+
     /// Called once the heads accept connections.
     default void onListening() {}
 

@@ -8,14 +8,14 @@ public enum Feature {
     /// A Kafka resource that has lost its last ALLOW stays closed.
     CLOSED_RESOURCES(FormatLevel.V0_5),
 
+    /// The ACLs of a topic also protect the topics that hold its retries and dead letters.
+    PROTECTED_COPIES(FormatLevel.V0_5),
+
     /// The role that reads status and metrics, but no stored data.
     MONITOR_ROLE(FormatLevel.V0_5),
 
-    /// A gateway script reads Redis with the permissions of its route's author.
-    ROUTE_AUTHORS(FormatLevel.V0_5),
-
-    /// A document records whether an application published it.
-    DOCUMENT_OWNERS(FormatLevel.V0_5),
+    /// In a new cluster, the Nacos namespace `default` is not an alias of `public`.
+    SEPARATE_NACOS_DEFAULT(FormatLevel.V0_5),
 
     /// Every node can keep the gateway's rate limits for the cluster.
     SHARED_RATE_LIMITS(FormatLevel.V0_5),

@@ -429,6 +429,11 @@ public record NodeCore(
         }
         parts.add(runtime);
         runtime.start(platform.threads());
+        if (isNew) {
+            for (Domain domain : domains) {
+                domain.afterBootstrap();
+            }
+        }
         RestoreMarker.complete(platform.disk(), domains);
         parts.add(() -> transferLeadership(groups));
     }

@@ -10,8 +10,10 @@ public enum Action {
     WRITE,
     /// Use through messaging, where permissions in a virtual host take the place of a role.
     MESSAGE,
-    /// Read status, metrics and listings.
+    /// Read status, metrics, and listings that have only names, settings and counts.
     MONITOR,
+    /// Look at stored data as an operator does: znodes, instances, routes, jobs, transactions.
+    INSPECT,
     /// Intervene in the work of other clients, or change how the cluster runs.
     OPERATE,
     /// Read or change users, ACLs and quotas, take backups, or change the cluster's members.

@@ -8,6 +8,7 @@ import static io.mainstay.access.api.Role.VIEWER;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Decides what a principal may do, for every protocol.
 ///
@@ -23,7 +24,8 @@ public final class Authorizer {
 
     private static final Set<Role> ADMINS = roles(ADMIN);
     private static final Set<Role> OPERATORS = roles(ADMIN, OPERATOR);
-    private static final Set<Role> MONITORS = roles(ADMIN, OPERATOR, VIEWER);
+    private static final Set<Role> INSPECTORS = roles(ADMIN, OPERATOR, VIEWER);
+    private static final Set<Role> MONITORS = roles(ADMIN, OPERATOR, VIEWER, Role.MONITOR);
     private static final Set<Role> WRITERS = roles(ADMIN, OPERATOR, SERVICE);
     private static final Set<Role> READERS = roles(ADMIN, OPERATOR, VIEWER, SERVICE);
     private static final Set<Role> ALL = roles(ADMIN, Role.values());
@@ -41,6 +43,7 @@ public final class Authorizer {
             case READ -> READERS;
             case WRITE, READ_SECRET -> WRITERS;
             case MONITOR -> MONITORS;
+            case INSPECT -> INSPECTORS;
             case OPERATE -> OPERATORS;
             case ADMINISTER, BYPASS_ACLS -> ADMINS;
         };
@@ -75,8 +78,13 @@ public final class Authorizer {
                 : Decision.DENIED_BY_NAMESPACE;
     }
 
+    /// Returns the test of whether the principal may write to the topics of a namespace.
+    public static Predicate<String> topicWriter(Principal principal) {
+        return namespace ->
+                isAllowed(principal, Action.WRITE, new Resource(ResourceType.TOPIC, namespace, ""));
+    }
+
     /// Returns whether the principal operates the whole cluster: an admin, or an unbound operator.
-    /// On the admin API, ACLs and permissions in virtual hosts do not restrict such a principal.
     public static boolean isClusterOperator(Principal principal) {
         return principal.namespaces().isEmpty()
                 && isAllowed(principal, Action.OPERATE, Resource.CLUSTER);

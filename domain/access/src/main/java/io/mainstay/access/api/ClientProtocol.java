@@ -5,6 +5,8 @@ import io.mainstay.common.codec.Since;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Locale;
 
 /// A protocol that clients log in to, on any of its ports.
@@ -70,5 +72,13 @@ public enum ClientProtocol implements NumberedEnum {
             }
         }
         return null;
+    }
+
+    /// Returns the protocol of a listener or of its connections, such as `amqps` or `dtm-grpc`; `null` if it has no logins.
+    public static @Nullable ClientProtocol ofListener(String name) {
+        return Arrays.stream(values())
+                .filter(protocol -> name.startsWith(protocol.externalName()))
+                .max(Comparator.comparingInt(protocol -> protocol.externalName().length()))
+                .orElse(null);
     }
 }

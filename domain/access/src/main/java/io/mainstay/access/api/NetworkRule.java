@@ -35,8 +35,9 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
             // Messaging has no read-only access, because consuming removes messages.
             case AMQP, OPENWIRE, STOMP, MQTT -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
             case SEATA, ETCD, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
-            case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
-            case HTTP, EUREKA, GRPC, CONSUL, KAFKA, ROCKETMQ, ZOOKEEPER, DTM, NACOS, REDIS ->
+            case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER, Role.MONITOR);
+            case HTTP, DTM -> List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE, Role.MONITOR);
+            case EUREKA, GRPC, CONSUL, KAFKA, ROCKETMQ, ZOOKEEPER, NACOS, REDIS ->
                     List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE);
         };
     }

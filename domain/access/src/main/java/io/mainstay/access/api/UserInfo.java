@@ -30,7 +30,7 @@ public record UserInfo(
     /// Returns whether the user's role can use topics, znodes or transactions, but is bound to other
     /// namespaces than its home. Its unchanged clients then get errors.
     public boolean lacksRightsInHome() {
-        return role != Role.CLIENT && !principal().canAccess(home);
+        return role != Role.CLIENT && role != Role.MONITOR && !principal().canAccess(home);
     }
 
     public Principal principal() {

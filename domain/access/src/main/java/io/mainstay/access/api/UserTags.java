@@ -17,7 +17,7 @@ public final class UserTags {
 
     private UserTags() {}
 
-    /// Returns the role that corresponds to these tags, unless they are [#isConfinedToVhosts]. Only
+    /// Returns the role that corresponds to these tags, unless they are [#isConfinedToVhosts] or [#isMonitoring]. Only
     /// the four management tags count. Stored commands depend on this mapping.
     public static Role role(List<String> tags) {
         if (tags.contains(ADMINISTRATOR)) {
@@ -34,12 +34,17 @@ public final class UserTags {
         return role(tags) == Role.VIEWER && !tags.contains(MONITORING);
     }
 
+    /// Returns whether the tags show everything but messages and users. Such a user is created as a MONITOR. Releases before 0.5.0 made it a VIEWER.
+    public static boolean isMonitoring(List<String> tags) {
+        return role(tags) == Role.VIEWER && tags.contains(MONITORING);
+    }
+
     /// Returns the tags that a role implies.
     public static List<String> of(Role role) {
         return switch (role) {
             case ADMIN -> List.of(ADMINISTRATOR);
             case OPERATOR -> List.of(MONITORING, POLICYMAKER);
-            case VIEWER -> List.of(MONITORING);
+            case VIEWER, MONITOR -> List.of(MONITORING);
             case SERVICE, CLIENT -> List.of();
         };
     }

@@ -122,6 +122,16 @@ public sealed interface AccessCommand {
         }
     }
 
+    /// Like [PutVhostUser], with the role MONITOR.
+    @Tag(23)
+    @Since(FormatLevel.V0_5)
+    record PutMonitoringUser(String name, List<String> tags, String passwordHash)
+            implements AccessCommand {
+        public PutMonitoringUser {
+            tags = List.copyOf(tags);
+        }
+    }
+
     /// Like [PutRestrictedUser] followed by [PutHome], as one change.
     @Tag(14)
     @Since(FormatLevel.V0_3)

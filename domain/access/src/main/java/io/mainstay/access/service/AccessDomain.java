@@ -50,7 +50,8 @@ public final class AccessDomain implements Domain {
                 .register(
                         LoginTokens.class,
                         new LoginTokenSigner(groups.meta(), machine, signingKey));
-        AccessService access = AccessService.open(context.platform(), groups.meta(), machine);
+        AccessService access =
+                AccessService.open(context.platform(), groups.meta(), machine, context.placement());
         context.platform().memory().store(StoreKind.ACCESS).alsoMeasureWith(machine::heapBytes);
         context.services().register(AccessControl.class, access);
         context.services().register(AccessKeys.class, new AccessKeyService(machine, access));

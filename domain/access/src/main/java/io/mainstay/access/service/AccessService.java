@@ -27,6 +27,8 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -63,6 +65,7 @@ public final class AccessService implements AccessControl {
 
     private final AccessMachine machine;
     private final RaftGroup meta;
+    private final FeatureGate features;
     private final CommandWriter<Result<Long>> commands;
     private final PasswordHashExecutor hashExecutor;
     private final VerifiedPasswordCache passwordCache;
@@ -77,7 +80,11 @@ public final class AccessService implements AccessControl {
     private volatile @Nullable String dummyHash;
 
     private AccessService(
-            AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
+            AccessMachine machine,
+            RaftGroup meta,
+            FeatureGate features,
+            PasswordHashExecutor hashExecutor) {
+        this.features = features;
         this.machine = machine;
         this.meta = meta;
         this.commands = new CommandWriter<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES);
@@ -91,6 +98,7 @@ public final class AccessService implements AccessControl {
             AccessService shared, WriteCondition condition, boolean allowsWeakPasswords) {
         this.machine = shared.machine;
         this.meta = shared.meta;
+        this.features = shared.features;
         this.commands = shared.commands;
         this.hashExecutor = shared.hashExecutor;
         this.passwordCache = shared.passwordCache;
@@ -99,8 +107,10 @@ public final class AccessService implements AccessControl {
     }
 
     /// @param meta the group that runs `machine`
-    public static AccessService open(Platform platform, RaftGroup meta, AccessMachine machine) {
-        return new AccessService(machine, meta, new PasswordHashExecutor(platform.threads()));
+    public static AccessService open(
+            Platform platform, RaftGroup meta, AccessMachine machine, FeatureGate features) {
+        return new AccessService(
+                machine, meta, features, new PasswordHashExecutor(platform.threads()));
     }
 
     @Override
@@ -534,6 +544,10 @@ public final class AccessService implements AccessControl {
 
     private void putTagged(
             String name, List<String> tags, String hash, Consumer<Result<Long>> done) {
+        if (UserTags.isMonitoring(tags) && features.isEnabled(Feature.MONITOR_ROLE)) {
+            propose(new AccessCommand.PutMonitoringUser(name, tags, hash), done);
+            return;
+        }
         // Large commands came with the same format level as PutVhostUser.
         boolean isConfined = UserTags.isConfinedToVhosts(tags) && meta.acceptsLargeCommands();
         propose(

@@ -130,6 +130,12 @@ public final class AccessMachine implements StateMachine<AccessCommand, Result<L
                             timeMs,
                             new PutMessagingUser(put.name(), put.tags(), put.passwordHash()),
                             Role.CLIENT);
+            case AccessCommand.PutMonitoringUser put ->
+                    putTagged(
+                            offset,
+                            timeMs,
+                            new PutMessagingUser(put.name(), put.tags(), put.passwordHash()),
+                            Role.MONITOR);
             case ClosePorts close ->
                     users.isEmpty()
                             ? new Result.Rejected<>(

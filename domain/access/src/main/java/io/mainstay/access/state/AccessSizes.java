@@ -61,6 +61,8 @@ public final class AccessSizes {
                     case PutUserWithHome put -> isNewUser(put.name(), put.role(), view);
                     case PutTaggedUser put -> !view.users().containsKey(put.name());
                     case PutMessagingUser put -> !view.users().containsKey(put.name());
+                    case AccessCommand.PutMonitoringUser put ->
+                            !view.users().containsKey(put.name());
                     case PutVhostUser put -> !view.users().containsKey(put.name());
                     case PutToken put ->
                             view.users().get(put.user()) instanceof UserRecord user

@@ -10,6 +10,8 @@ import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -54,7 +56,9 @@ class AccessServiceTest {
                         group -> group.id() == 0 ? List.of(machine, keys) : List.of());
         groups.start();
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();
-        access = AccessService.open(platform, groups.group(0), machine);
+        access =
+                AccessService.open(
+                        platform, groups.group(0), machine, FeatureGate.at(FormatLevel.NEWEST));
         tokens = new LoginTokenSigner(groups.group(0), machine, keys);
     }
 

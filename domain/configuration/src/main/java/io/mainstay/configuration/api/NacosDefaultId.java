@@ -4,8 +4,8 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 
-/// The meaning of the Nacos namespace id `default`. It is an alias of `public` until a namespace
-/// with that id is created, and again after that is removed.
+/// The meaning of the Nacos namespace id `default`. It is a namespace of its own in a new cluster. In one from before 0.5.0, it is an alias of `public` until a namespace
+/// with that id is created. Removing that namespace makes it an alias in both.
 ///
 /// @param aliasUsedMs the Unix time of the last recorded use as an alias; 0 if none
 @Encoded

@@ -79,6 +79,11 @@ public sealed interface DocumentCommand {
     record SeparateNacosDefault(String title, String description, boolean isConfirmed)
             implements DocumentCommand {}
 
+    /// Like [SeparateNacosDefault] without confirmation, but creates no title.
+    @Tag(12)
+    @Since(FormatLevel.V0_5)
+    record ReserveNacosDefault() implements DocumentCommand {}
+
     @Tag(11)
     @Since(FormatLevel.V0_4)
     record Replace(

@@ -26,6 +26,7 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.StateMachine;
@@ -189,13 +190,26 @@ public final class ConfigurationDomain implements Domain {
     @Override
     public void afterRestore() throws IOException {
         if (isFinalized()) {
-            CompletableFuture<Result<DocumentWrite>> outcome = new CompletableFuture<>();
-            service().write(new DocumentCommand.SkipRevisions(), outcome::complete);
-            if (!(outcome.join() instanceof Result.Applied<DocumentWrite>)) {
-                throw new IOException(
-                        "cannot advance the revision of documents after the restore: "
-                                + outcome.join());
-            }
+            write(
+                    new DocumentCommand.SkipRevisions(),
+                    "advance the revision of documents after the restore");
+        }
+    }
+
+    @Override
+    public void afterBootstrap() throws IOException {
+        if (context.placement().isEnabled(Feature.SEPARATE_NACOS_DEFAULT)) {
+            write(
+                    new DocumentCommand.ReserveNacosDefault(),
+                    "separate the Nacos namespace 'default' from 'public'");
+        }
+    }
+
+    private void write(DocumentCommand command, String purpose) throws IOException {
+        CompletableFuture<Result<DocumentWrite>> outcome = new CompletableFuture<>();
+        service().write(command, outcome::complete);
+        if (!outcome.join().isApplied()) {
+            throw new IOException("cannot " + purpose + ": " + outcome.join());
         }
     }
 

@@ -52,7 +52,10 @@ final class DocumentValidator {
             case RemoveNamespace(var namespace) -> checkNamespace(namespace);
             case DocumentCommand.SeparateNacosDefault(var title, var description, _) ->
                     first(checkLength("title", title), checkLength("description", description));
-            case SkipRevisions _, DocumentCommand.RecordNacosAliasUse _ -> null;
+            case SkipRevisions _,
+                    DocumentCommand.RecordNacosAliasUse _,
+                    DocumentCommand.ReserveNacosDefault _ ->
+                    null;
         };
     }
 

@@ -93,6 +93,7 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
                     case DocumentCommand.RecordNacosAliasUse _ -> recordNacosAliasUse(timeMs);
                     case DocumentCommand.SeparateNacosDefault separate ->
                             separateNacosDefault(separate);
+                    case DocumentCommand.ReserveNacosDefault _ -> reserveNacosDefault();
                     case SkipRevisions _ -> {
                         table.raiseRevision(timeMs);
                         yield new Result.Applied<>(DocumentWrite.of(0, Effect.UPDATED));
@@ -119,6 +120,13 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
     private Result<DocumentWrite> recordNacosAliasUse(long timeMs) {
         if (!table.view().nacosDefaultId().isSeparate()) {
             table.setNacosDefaultId(new NacosDefaultId(false, timeMs));
+        }
+        return new Result.Applied<>(DocumentWrite.of(0, Effect.UPDATED));
+    }
+
+    private Result<DocumentWrite> reserveNacosDefault() {
+        if (!table.view().isNacosAliasUsed()) {
+            table.setNacosDefaultId(NacosDefaultId.SEPARATE);
         }
         return new Result.Applied<>(DocumentWrite.of(0, Effect.UPDATED));
     }

@@ -49,6 +49,13 @@ class DocumentPermissionsTest {
         assertThat(writers("dubbo", "shop.Orders:1.0::provider:orders"))
                 .containsExactly(Role.ADMIN, Role.OPERATOR, Role.SERVICE);
         assertThat(writers("mapping", "shop.Orders")).contains(Role.SERVICE);
+        assertThat(writers("0123456789abcdef0123456789abcdef", "orders")).contains(Role.SERVICE);
+        assertThat(writers("0123456789abcdef0123456789abcdef", "orders.yaml"))
+                .doesNotContain(Role.SERVICE);
+        assertThat(writers("mapping", "application.yml")).doesNotContain(Role.SERVICE);
+        assertThat(writers("DEFAULT_GROUP", "kafka:consumer:app.yml")).doesNotContain(Role.SERVICE);
+        assertThat(writers("DEFAULT_GROUP", "a:b:c:consumer:nginx.tmpl"))
+                .doesNotContain(Role.SERVICE);
         assertThat(writers("SENTINEL_GROUP", "flow")).contains(Role.SERVICE);
     }
 }

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Finds the topic that a request could write to through a stream, if the user has no rights in the
-/// topic's namespace. Each method returns `null` if there is none.
+/// Finds the topic that a request could write to through a stream, if the user may not write to the
+/// topics of that namespace. Each method returns `null` if there is none.
 ///
 /// Dead letters, delayed messages and the branches of transactions are routed later, without a
 /// user. So the check is made when the user sets up such a route, and assumes that every binding
 /// matches. Routes that exist already, or that another user extends to a stream, stay in effect.
 ///
-/// @param canAccess whether the user has rights in a namespace
-public record TopicStreamGuard(TopologyView view, Predicate<String> canAccess) {
+/// @param canWrite whether the user may write to the topics of a namespace
+public record TopicStreamGuard(TopologyView view, Predicate<String> canWrite) {
 
     public record Topic(String namespace, String name) {}
 
@@ -26,7 +26,7 @@ public record TopicStreamGuard(TopologyView view, Predicate<String> canAccess) {
         if (queue.type() == QueueView.Type.DELAYED) {
             return findForExchange(queue.vhost(), queue.name(), null);
         }
-        return canAccess.test(queue.topicNamespace()) ? null : topicOf(queue);
+        return canWrite.test(queue.topicNamespace()) ? null : topicOf(queue);
     }
 
     /// Checks a route that starts at an exchange.
@@ -115,7 +115,7 @@ public record TopicStreamGuard(TopologyView view, Predicate<String> canAccess) {
 
     /// Returns `null` if the user may use the virtual host's topics, or if it does not exist.
     private @Nullable VhostView restrictedVhost(String name) {
-        return canAccess.test(QueueView.topicNamespaceOf(name)) ? null : view.vhost(name);
+        return canWrite.test(QueueView.topicNamespaceOf(name)) ? null : view.vhost(name);
     }
 
     private static @Nullable Topic findReachable(VhostView vhost, String start) {

@@ -55,12 +55,12 @@ public final class ClientPermissions<E extends Exception> {
     }
 
     private TopicStreamGuard topicStreams() {
-        return new TopicStreamGuard(topology.view(), user::canAccessNamespace);
+        return new TopicStreamGuard(topology.view(), user::canWriteTopics);
     }
 
     private void checkKafkaTopic(Operation operation, TopicStreamGuard.@Nullable Topic topic)
             throws E {
-        String resource = topic == null ? null : user.findDenial(topic);
+        String resource = topic == null ? null : user.findDenial(operation, topic);
         if (resource != null) {
             throw errors.create(
                     ClientErrors.Kind.ACCESS_REFUSED,

@@ -20,12 +20,13 @@ public interface ClientUser {
     /// Whether the user is exempt from the virtual host's permissions.
     boolean hasFullAccess(TopologyView view);
 
-    boolean canAccessNamespace(String namespace);
+    /// Whether the user may write to the Kafka topics of a namespace.
+    boolean canWriteTopics(String namespace);
 
     /// Authorizes the use of a Kafka topic.
     ///
     /// @return the topic's description for an error message, or `null` if the use is allowed
-    @Nullable String findDenial(TopicStreamGuard.Topic topic);
+    @Nullable String findDenial(TopologyView.Operation operation, TopicStreamGuard.Topic topic);
 
     /// Writes a missing permission to the audit log.
     void auditDenial(String access);

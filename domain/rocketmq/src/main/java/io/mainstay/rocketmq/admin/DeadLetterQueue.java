@@ -147,7 +147,15 @@ public record DeadLetterQueue(AdminSession admin, String group) {
 
     private int append(List<StoredMessage> deadLetters) {
         if (!deadLetters.isEmpty()) {
-            TopicView retries = await(admin.user().groupTopic(RocketMqNames.RETRY_PREFIX, group));
+            TopicView retries =
+                    await(
+                            admin.user()
+                                    .groupTopicFor(
+                                            RocketMqNames.RETRY_PREFIX,
+                                            group,
+                                            deadLetters.stream()
+                                                    .map(StoredMessage::message)
+                                                    .toList()));
             await(
                     admin.broker()
                             .writer()

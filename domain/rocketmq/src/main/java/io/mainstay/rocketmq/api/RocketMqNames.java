@@ -1,5 +1,7 @@
 package io.mainstay.rocketmq.api;
 
+import io.mainstay.topics.api.TopicCopy;
+
 import org.jspecify.annotations.Nullable;
 
 /// Validates RocketMQ's names of topics and groups, and maps topic names to stored ones. Group names are stored unchanged.
@@ -23,7 +25,7 @@ public final class RocketMqNames {
                 "The specified topic",
                 topic,
                 MAX_TOPIC_LENGTH);
-        String stored = topic.replace('%', '.').replace("|", ".-.");
+        String stored = TopicCopy.storedName(topic);
         if (!clientTopic(stored).equals(topic)) {
             throw BrokerException.invalid(
                     "Invalid topic name '" + topic + "': '%-%' and '%-|' are reserved");
@@ -32,7 +34,7 @@ public final class RocketMqNames {
     }
 
     public static String clientTopic(String stored) {
-        return stored.replace(".-.", "|").replace('.', '%');
+        return TopicCopy.rocketMqName(stored);
     }
 
     /// @throws BrokerException if the name is invalid

@@ -27,6 +27,7 @@ import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicCopy;
 import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /// The broker as one user may use it. Topics have their RocketMQ names. A method that takes a [TopicView] expects one that this session has returned for the same operation. Immutable.
 public final class BrokerSession {
@@ -193,6 +195,37 @@ public final class BrokerSession {
     public CompletableFuture<TopicView> groupTopic(String prefix, String group) {
         permissions.checkTopic(KafkaAcl.WRITE, prefix + group);
         return ensureTopic(prefix + group, 1);
+    }
+
+    /// Like [#groupTopic], for failed messages. The ACLs of their original topics then protect it too.
+    public CompletableFuture<TopicView> groupTopicFor(
+            String prefix, String group, List<Message> messages) {
+        List<String> sources =
+                messages.stream()
+                        .flatMap(
+                                message -> Stream.ofNullable(message.property(Message.RETRY_TOPIC)))
+                        .map(TopicCopy::storedName)
+                        .distinct()
+                        // A client can send any name, and each takes memory.
+                        .filter(
+                                name ->
+                                        store.topics().topic(name) != null
+                                                || namespace.acls().current().isProtected(name))
+                        .toList();
+        return groupTopic(prefix, group)
+                .thenCompose(
+                        topic ->
+                                namespace
+                                        .acls()
+                                        .addSources(topic, sources)
+                                        .thenApply(
+                                                outcome -> {
+                                                    if (!outcome.isApplied()) {
+                                                        throw BrokerException.unavailable(
+                                                                outcome.message());
+                                                    }
+                                                    return topic;
+                                                }));
     }
 
     /// Stores all of the messages or none. A single one may be delayed or transactional.

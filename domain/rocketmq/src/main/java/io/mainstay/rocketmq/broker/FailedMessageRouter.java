@@ -68,7 +68,7 @@ public final class FailedMessageRouter {
         return BrokerSession.counting(
                 broker.metrics.retried,
                 1,
-                session.groupTopic(RocketMqNames.RETRY_PREFIX, group)
+                session.groupTopicFor(RocketMqNames.RETRY_PREFIX, group, List.of(copy))
                         .thenCompose(
                                 topic ->
                                         broker.writer()
@@ -90,7 +90,7 @@ public final class FailedMessageRouter {
         return BrokerSession.counting(
                 broker.metrics.deadLettered,
                 1,
-                session.groupTopic(RocketMqNames.DEAD_LETTER_PREFIX, group)
+                session.groupTopicFor(RocketMqNames.DEAD_LETTER_PREFIX, group, List.of(message))
                         .thenCompose(
                                 topic ->
                                         broker.writer()

@@ -3,6 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
+import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
@@ -44,6 +45,7 @@ final class DeadLetterWriter {
     private final TopicStore topicStore;
     private final Function<String, TopicStore> namespaces;
     private final GroupSettingStore settings;
+    private final AclStore acls;
     private final Clock clock;
     private final Executor workers;
     private final Map<String, Long> lastWarningNanos = new ConcurrentHashMap<>();
@@ -54,8 +56,10 @@ final class DeadLetterWriter {
             TopicStore topicStore,
             Function<String, TopicStore> namespaces,
             GroupSettingStore settings,
+            AclStore acls,
             Clock clock,
             Executor workers) {
+        this.acls = acls;
         this.topicStore = topicStore;
         this.namespaces = namespaces;
         this.settings = settings;
@@ -88,6 +92,17 @@ final class DeadLetterWriter {
                     "topic '%s' does not accept dead letters; set its %s to true"
                             .formatted(name, TopicSetting.DEAD_LETTER_ENABLE.key()));
         }
+        return acls.addSources(to, List.of(from.name()))
+                .thenCompose(
+                        outcome ->
+                                outcome.isApplied()
+                                        ? write(key, from, to, dead)
+                                        : retryLater(group, outcome.message()));
+    }
+
+    private CompletableFuture<Integer> write(
+            ShareGroupPartition key, TopicView from, TopicView to, List<DeadRecord> dead) {
+        String group = key.group();
         Origin origin =
                 new Origin(
                         QualifiedName.nameOf(group),

@@ -11,7 +11,9 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
@@ -233,6 +235,7 @@ public final class TopicsDomain implements Domain {
                         hosted.meta(),
                         runtime.readBarrier(WithoutQuorum.FAIL, hosted.meta()),
                         groupSettings);
+        AclService aclService = new AclService(hosted.meta(), acls, context.placement());
         ShareGroupService shareService =
                 new ShareGroupService(
                         context.platform().clock(),
@@ -243,6 +246,7 @@ public final class TopicsDomain implements Domain {
                                 topicStore,
                                 stores,
                                 settings,
+                                aclService,
                                 context.platform().clock(),
                                 topicStore::submit),
                         data.shares());
@@ -296,7 +300,7 @@ public final class TopicsDomain implements Domain {
                 new TopicNamespaces(
                         new TopicNamespaces.ClusterServices(
                                 topicStore,
-                                new AclService(hosted.meta(), acls),
+                                aclService,
                                 transactionCoordinator,
                                 coordinator,
                                 settings,
@@ -321,6 +325,16 @@ public final class TopicsDomain implements Domain {
                 .get(ServiceRuntime.class)
                 .every(ServiceRuntime.TICK, streamAdapter::tick);
         context.services().register(TopicRecordAccess.class, streamAdapter);
+        var copies =
+                new TopicCopyReconciler(
+                        aclService,
+                        topicStore,
+                        streamAdapter,
+                        topicStore::submit,
+                        () ->
+                                hosted.meta().status().role() == RaftGroup.Role.LEADER
+                                        && context.placement().isEnabled(Feature.PROTECTED_COPIES));
+        runtime.every(EXPIRY_INTERVAL, copies::tick);
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
     }
 

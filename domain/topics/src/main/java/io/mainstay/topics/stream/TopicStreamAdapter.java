@@ -8,7 +8,6 @@ import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.AppendedBatch;
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
@@ -40,7 +39,7 @@ import java.util.function.Consumer;
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =
-            "topic '%s' is internal or has ACLs, so only Kafka clients may use it";
+            "topic '%s' is internal or protected by ACLs, so only Kafka clients may use it";
 
     private static final long POLL_WAIT_MS = 5_000;
 
@@ -71,8 +70,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
 
     private boolean isRestricted(String namespace, String name) {
         return internal.contains(name)
-                || namespaces.in(namespace).acls().current().all().stream()
-                        .anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, name));
+                || namespaces.in(namespace).acls().current().isProtected(name);
     }
 
     @Override
@@ -280,6 +278,22 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                     .formatted(QualifiedName.nameOf(topic))));
             return;
         }
+        read(view, partition, offset, maxBytes, waitMs, done);
+    }
+
+    /// Like [#read], for the node's own use.
+    public void readDespiteAcls(
+            TopicView topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+        read(topic, partition, offset, maxBytes, 0, done);
+    }
+
+    private void read(
+            TopicView view,
+            int partition,
+            long offset,
+            int maxBytes,
+            long waitMs,
+            Consumer<ReadResult> done) {
         Runnable unavailable =
                 () -> {
                     if (waitMs > 0) {
@@ -294,7 +308,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 outcome -> {
                     if (outcome instanceof ReadOutcome.OutOfRange(var range)
                             && offset < range.start()) {
-                        read(topic, partition, range.start(), maxBytes, waitMs, done);
+                        read(view, partition, range.start(), maxBytes, waitMs, done);
                     } else {
                         workers.submit(
                                 () -> decode(outcome, offset).ifPresentOrElse(done, unavailable));

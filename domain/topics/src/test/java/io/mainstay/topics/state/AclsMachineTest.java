@@ -2,8 +2,10 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.topics.api.AclPattern;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.TopicCopy;
 import io.mainstay.topics.command.AclCommand;
 
 import org.junit.jupiter.api.Test;
@@ -87,8 +89,8 @@ class AclsMachineTest {
         AclsMachine machine = new AclsMachine();
         KafkaAcl gone = topic(KafkaAcl.LITERAL, "old", ANN, KafkaAcl.READ, KafkaAcl.ALLOW);
         KafkaAcl kept = topic(KafkaAcl.PREFIXED, "t\u00e4", BOB, KafkaAcl.ALL, KafkaAcl.DENY);
-        apply(machine, new AclCommand(List.of(gone, kept), List.of()));
-        apply(machine, new AclCommand(List.of(), List.of(gone)));
+        apply(machine, AclCommand.change(List.of(gone, kept), List.of(), false));
+        apply(machine, AclCommand.change(List.of(), List.of(gone), true));
 
         AclsMachine copy = new AclsMachine();
         machine.snapshot(
@@ -100,7 +102,86 @@ class AclsMachineTest {
         copy.publish(2);
 
         assertThat(copy.view().all()).containsExactly(kept);
+        assertThat(copy.view().closed()).containsExactly(AclPattern.of(gone));
         assertThat(copy.digest()).isEqualTo(machine.digest());
+    }
+
+    private static boolean mayRead(AclSet acls, String user, String topic) {
+        return acls.isAllowed(user, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, topic);
+    }
+
+    @Test
+    void resourceThatLostItsLastAllowStaysClosedUntilItIsOpened() {
+        AclsMachine machine = new AclsMachine();
+        KafkaAcl allow = topic(KafkaAcl.PREFIXED, "card", ANN, KafkaAcl.READ, KafkaAcl.ALLOW);
+        KafkaAcl deny = topic(KafkaAcl.LITERAL, "news", BOB, KafkaAcl.READ, KafkaAcl.DENY);
+        apply(machine, AclCommand.change(List.of(allow, deny), List.of(), false));
+
+        apply(machine, AclCommand.change(List.of(), List.of(allow, deny), true));
+
+        assertThat(mayRead(machine.view(), ANN, "cards")).isFalse();
+        assertThat(mayRead(machine.view(), BOB, "news")).isTrue();
+        assertThat(machine.view().isProtected("cards")).isTrue();
+
+        apply(machine, AclCommand.open(List.of(AclPattern.of(allow))));
+
+        assertThat(machine.view().isEmpty()).isTrue();
+        assertThat(machine.apply(0, 0, AclCommand.open(List.of(AclPattern.of(allow)))).reply())
+                .isNotEmpty();
+    }
+
+    @Test
+    void removalThatAnEarlierReleaseWroteOpensTheResource() {
+        AclsMachine machine = new AclsMachine();
+        KafkaAcl allow = topic(KafkaAcl.LITERAL, "cards", ANN, KafkaAcl.READ, KafkaAcl.ALLOW);
+        apply(machine, AclCommand.change(List.of(allow), List.of(), false));
+
+        apply(machine, AclCommand.change(List.of(), List.of(allow), false));
+
+        assertThat(machine.view().isEmpty()).isTrue();
+        assertThat(machine.writtenVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void copiesAreAsProtectedAsTheirSourcesUnlessTheyAreGrantedApart() {
+        List<TopicCopy> copies =
+                List.of(
+                        new TopicCopy("dead", 1, "cards"),
+                        new TopicCopy("deader", 2, "dead"),
+                        new TopicCopy("dead", 1, "deader"));
+        KafkaAcl everything =
+                topic(KafkaAcl.LITERAL, "*", KafkaAcl.ALL_USERS, KafkaAcl.ALL, KafkaAcl.ALLOW);
+        KafkaAcl notBob = topic(KafkaAcl.LITERAL, "cards", BOB, KafkaAcl.READ, KafkaAcl.DENY);
+        KafkaAcl deadLetters = topic(KafkaAcl.LITERAL, "dead", BOB, KafkaAcl.READ, KafkaAcl.ALLOW);
+
+        AclSet denying = new AclSet(List.of(everything, notBob), List.of(), copies);
+        AclSet granting = new AclSet(List.of(everything, notBob, deadLetters), List.of(), copies);
+
+        for (String topic : List.of("dead", "deader")) {
+            assertThat(mayRead(denying, ANN, topic)).isTrue();
+            assertThat(mayRead(denying, BOB, topic)).isFalse();
+            assertThat(mayRead(granting, BOB, topic)).isTrue();
+        }
+    }
+
+    @Test
+    void aclsOfAGroupProtectTheTopicsWithItsData() {
+        AclSet acls =
+                of(
+                        new KafkaAcl(
+                                KafkaAcl.GROUP,
+                                KafkaAcl.LITERAL,
+                                "shop%billing",
+                                ANN,
+                                KafkaAcl.ANY,
+                                KafkaAcl.READ,
+                                KafkaAcl.ALLOW));
+
+        assertThat(mayRead(acls, ANN, ".DLQ.shop.billing")).isTrue();
+        assertThat(mayRead(acls, BOB, ".DLQ.shop.billing")).isFalse();
+        assertThat(mayRead(acls, BOB, ".RETRY.shop.billing")).isFalse();
+        assertThat(mayRead(acls, BOB, "__consumer_offsets")).isFalse();
+        assertThat(mayRead(acls, BOB, ".DLQ.other")).isTrue();
     }
 
     private static void apply(AclsMachine machine, AclCommand command) {

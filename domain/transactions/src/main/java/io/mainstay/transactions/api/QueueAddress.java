@@ -99,13 +99,12 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
     /// route leads to a Kafka topic outside its namespaces. Topic permissions apply to topic
     /// exchanges only.
     ///
-    /// @param canAccess whether the user has rights in a namespace
-    public boolean isWritableBy(String user, Predicate<String> canAccess, TopologyView view) {
+    /// @param canWrite whether the user may write to the topics of a namespace
+    public boolean isWritableBy(String user, Predicate<String> canWrite, TopologyView view) {
         VhostView host = view.vhost(vhost);
         ExchangeView found = host == null ? null : host.exchange(exchange);
         return view.isPermitted(user, vhost, Operation.WRITE, permissionName())
-                && new TopicStreamGuard(view, canAccess)
-                                .findForExchange(vhost, exchange, routingKey)
+                && new TopicStreamGuard(view, canWrite).findForExchange(vhost, exchange, routingKey)
                         == null
                 && ((found != null && found.routing() != ExchangeView.Routing.TOPIC)
                         || view.isTopicPermitted(

@@ -4,6 +4,7 @@ import io.mainstay.common.NumberedEnum;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// Selects the transactions of a list. All conditions must hold.
 ///
@@ -104,7 +105,7 @@ public record TransactionFilter(
                 && modes.contains(each.mode())
                 && matchesState(each)
                 && kinds.contains(TransactionKind.of(each))
-                && matchesSearch(each);
+                && matchesSearch(each, UnaryOperator.identity());
     }
 
     private boolean matchesState(GlobalTransaction each) {
@@ -116,13 +117,15 @@ public record TransactionFilter(
         };
     }
 
-    private boolean matchesSearch(GlobalTransaction each) {
+    /// @param visible returns the part of an address that is searched
+    public boolean matchesSearch(GlobalTransaction each, UnaryOperator<String> visible) {
         return each.gid().contains(search)
                 || each.note().contains(search)
                 || each.branches().stream()
                         .anyMatch(
                                 branch ->
-                                        branch.forward().target().contains(search)
-                                                || branch.backward().target().contains(search));
+                                        visible.apply(branch.forward().target()).contains(search)
+                                                || visible.apply(branch.backward().target())
+                                                        .contains(search));
     }
 }

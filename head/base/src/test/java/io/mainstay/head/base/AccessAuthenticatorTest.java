@@ -7,6 +7,8 @@ import io.mainstay.access.api.Role;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -51,7 +53,9 @@ class AccessAuthenticatorTest {
                         group -> group.id() == 0 ? List.of(machine) : List.of());
         groups.start();
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();
-        access = AccessService.open(platform, groups.group(0), machine);
+        access =
+                AccessService.open(
+                        platform, groups.group(0), machine, FeatureGate.at(FormatLevel.NEWEST));
         authenticator = new AccessAuthenticator(access, false);
     }
 

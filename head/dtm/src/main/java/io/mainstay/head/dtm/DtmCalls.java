@@ -43,7 +43,7 @@ final class DtmCalls {
         return List.of(
                 new DtmRoute(
                         GET, "/api/ping", null, request -> request.respond(Map.of("msg", "pong"))),
-                new DtmRoute(GET, "/api/metrics", Action.READ, this::metrics),
+                new DtmRoute(GET, "/api/metrics", Action.MONITOR, this::metrics),
                 new DtmRoute(
                         GET,
                         "/api/dtmsvr/version",

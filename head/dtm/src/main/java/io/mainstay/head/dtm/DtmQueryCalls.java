@@ -67,7 +67,10 @@ final class DtmQueryCalls {
                 "transaction",
                 found.map(each -> DtmTransactionJson.transaction(each, request.principal()))
                         .orElse(null));
-        response.put("branches", found.map(DtmTransactionJson::branches).orElse(List.of()));
+        response.put(
+                "branches",
+                found.map(each -> DtmTransactionJson.branches(each, request.principal()))
+                        .orElse(List.of()));
         request.respond(response);
     }
 

@@ -1,8 +1,7 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.access.api.Action;
-import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -23,8 +22,8 @@ final class DtmTransactionJson {
 
     private DtmTransactionJson() {}
 
-    /// Header values are often credentials, so only a caller who may run transactions sees them.
     static Map<String, Object> transaction(GlobalTransaction transaction, Principal caller) {
+        SecretRedactor redactor = SecretRedactor.of(caller);
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", transaction.number());
         fields.put("create_time", time(transaction.createdMs()));
@@ -35,7 +34,7 @@ final class DtmTransactionJson {
         putIfNotEmpty(
                 fields,
                 "query_prepared",
-                BranchProtocol.toClientAddress(transaction.check().target()));
+                redactor.url(BranchProtocol.toClientAddress(transaction.check().target())));
         fields.put("protocol", protocol(transaction).dtmName());
         if (transaction.status() == TransactionStatus.SUCCEEDED) {
             fields.put("finish_time", time(transaction.changedMs()));
@@ -43,10 +42,11 @@ final class DtmTransactionJson {
         if (transaction.status() == TransactionStatus.FAILED) {
             fields.put("rollback_time", time(transaction.changedMs()));
         }
-        putIfNotEmpty(
-                fields,
-                transaction.status() == TransactionStatus.SUCCEEDED ? "result" : "rollback_reason",
-                transaction.reason());
+        if (transaction.status() == TransactionStatus.SUCCEEDED) {
+            putIfNotEmpty(fields, "result", redactor.value(transaction.reason()));
+        } else {
+            putIfNotEmpty(fields, "rollback_reason", redactor.error(transaction.reason()));
+        }
         putIfNotEmpty(fields, "custom_data", transaction.note());
         if (transaction.dueMs() != Long.MAX_VALUE) {
             fields.put("next_cron_time", time(transaction.dueMs()));
@@ -56,9 +56,7 @@ final class DtmTransactionJson {
         fields.put("retry_interval", transaction.policy().retryMs() / 1_000);
         if (!transaction.policy().headers().isEmpty()) {
             Map<String, String> headers = new TreeMap<>(transaction.policy().headers());
-            if (!Authorizer.isAllowed(caller, Action.WRITE, DtmRoute.transactionsOf(caller))) {
-                headers.replaceAll((_, _) -> "***");
-            }
+            headers.replaceAll((_, value) -> redactor.value(value));
             fields.put("branch_headers", headers);
         }
         return fields;
@@ -77,7 +75,7 @@ final class DtmTransactionJson {
     }
 
     /// Returns two rows per branch, or one for a message or a workflow.
-    static List<Map<String, Object>> branches(GlobalTransaction transaction) {
+    static List<Map<String, Object>> branches(GlobalTransaction transaction, Principal caller) {
         List<Map<String, Object>> rows = new ArrayList<>();
         for (TransactionBranch branch : transaction.branches()) {
             if (transaction.mode() == TransactionMode.WORKFLOW) {
@@ -89,6 +87,13 @@ final class DtmTransactionJson {
                         row(transaction, branch, branch.backward(), transaction.mode().backward()));
             }
             rows.add(row(transaction, branch, branch.forward(), transaction.mode().forward()));
+        }
+        if (SecretRedactor.of(caller) == SecretRedactor.SECRETS) {
+            for (Map<String, Object> row : rows) {
+                // Clients decode the payload as Base64, so it cannot be masked.
+                row.remove("bin_data");
+                row.computeIfPresent("url", (_, url) -> SecretRedactor.SECRETS.url(url.toString()));
+            }
         }
         return rows;
     }

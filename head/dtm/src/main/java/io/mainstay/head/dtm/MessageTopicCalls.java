@@ -4,6 +4,7 @@ import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.common.Result;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.transactions.api.BranchLeg;
@@ -130,7 +131,7 @@ final class MessageTopicCalls {
                 all -> {
                     var found =
                             all.stream().filter(topic -> key.isEmpty() || topic.name().equals(key));
-                    request.respond(Map.of("kv", found.map(MessageTopicCalls::row).toList()));
+                    request.respond(Map.of("kv", found.map(topic -> row(topic, request)).toList()));
                 });
     }
 
@@ -150,7 +151,7 @@ final class MessageTopicCalls {
                         .toList();
 
         Map<String, Object> response = new LinkedHashMap<>();
-        response.put("kv", page.stream().map(MessageTopicCalls::row).toList());
+        response.put("kv", page.stream().map(topic -> row(topic, request)).toList());
         response.put(
                 "next_position",
                 page.isEmpty() || page.size() < limit ? "" : page.getLast().name());
@@ -165,14 +166,15 @@ final class MessageTopicCalls {
                 : CompletableFuture.completedFuture(List.of());
     }
 
-    private static Map<String, Object> row(MessageTopic topic) {
+    private static Map<String, Object> row(MessageTopic topic, DtmHttpExchange request) {
+        SecretRedactor redactor = SecretRedactor.of(request.principal());
         List<Map<String, String>> subscribers =
                 topic.subscribers().stream()
                         .map(
                                 each ->
                                         Map.of(
                                                 "url",
-                                                toClientAddress(each.address()),
+                                                redactor.url(toClientAddress(each.address())),
                                                 "remark",
                                                 each.remark()))
                         .toList();

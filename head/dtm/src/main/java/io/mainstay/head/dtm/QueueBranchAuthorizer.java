@@ -49,7 +49,8 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
                         && view.permission(principal.name(), address.vhost()) == null;
         String exchange = address.permissionName();
         if (!isUnrestricted
-                && !address.isWritableBy(principal.name(), principal::canAccess, view)) {
+                && !address.isWritableBy(
+                        principal.name(), Authorizer.topicWriter(principal), view)) {
             AuditLog.denied(principal.name(), "write on " + address.describe(), "no permission");
             throw new InvalidDtmRequestException(
                     "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"

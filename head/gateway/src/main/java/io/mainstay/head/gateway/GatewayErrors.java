@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 
@@ -22,16 +23,19 @@ final class GatewayErrors {
         return of(404, "no-route", "No route matches " + method + " " + path, null);
     }
 
-    /// @param target the service, with the instance if one was tried
-    static DirectResponse of(
-            UpstreamFailure failure, Router router, String target, String routeId) {
+    /// Names no upstream address, because anyone can be the client.
+    static DirectResponse of(UpstreamFailure failure, Router router, @Nullable Route route) {
+        String service =
+                route != null && route.uri().scheme().equals("lb")
+                        ? "lb://" + route.uri().host()
+                        : "The service";
         boolean isNotFound =
                 failure.cause() == UpstreamFailure.Cause.NO_INSTANCE
                         && router.settings().flag("loadbalancer.use404", false);
         return of(
                 isNotFound ? 404 : failure.cause().status(),
                 failure.cause().code(),
-                target + " " + failure.message(),
-                routeId);
+                service + " " + failure.message(),
+                route == null ? null : route.id());
     }
 }

@@ -97,6 +97,7 @@ final class GatewayHead implements Head {
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(context.settings().isOn(GatewayHeadFactory.ACCESS_LOG.key())),
+                        new UpstreamFailureLog(context.platform().clock()),
                         clock);
         context.services().get(GatewayStats.class).setBreakers(resources.breakers()::stateOf);
         this.loops =

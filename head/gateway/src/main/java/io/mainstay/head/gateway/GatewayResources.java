@@ -34,4 +34,5 @@ record GatewayResources(
         AtomicInteger mirrorsInFlight,
         AtomicInteger requestsInFlight,
         AccessLog accessLog,
+        UpstreamFailureLog failures,
         Clock clock) {}

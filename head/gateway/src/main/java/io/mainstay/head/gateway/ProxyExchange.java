@@ -408,11 +408,10 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             complete(writer.status(), true);
             return;
         }
-        respondLocally(
-                current == null
-                        ? GatewayErrors.of(failure, router, "", "")
-                        : GatewayErrors.of(
-                                failure, router, current.describeTarget(), current.route().id()));
+        if (current != null) {
+            resources.failures().log(current, failure);
+        }
+        respondLocally(GatewayErrors.of(failure, router, current == null ? null : current.route()));
     }
 
     /// Sends a response that the gateway generated itself.

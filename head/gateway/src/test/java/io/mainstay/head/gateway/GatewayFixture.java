@@ -125,6 +125,7 @@ final class GatewayFixture implements AutoCloseable {
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(false),
+                        new UpstreamFailureLog(clock),
                         clock);
         EventLoopResourceRegistry loops =
                 new EventLoopResourceRegistry(shared.poolContext(), platform.random());

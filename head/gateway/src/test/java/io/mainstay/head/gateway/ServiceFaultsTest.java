@@ -113,14 +113,15 @@ class ServiceFaultsTest {
                 .startsWith("HTTP/1.1 502 ")
                 .contains(
                         "\"code\":\"connection-refused\"",
-                        "http://127.0.0.1:" + dead + " refused the connection or is unreachable",
-                        "\"route\":\"dead\"");
+                        "refused the connection or is unreachable",
+                        "\"route\":\"dead\"")
+                .doesNotContain("127.0.0.1");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/none"), 1))
                 .startsWith("HTTP/1.1 503 ")
                 .contains("\"code\":\"no-instance\"");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/own"), 1))
                 .startsWith("HTTP/1.1 502 ")
-                .contains("is a port of this node");
+                .contains("\"code\":\"forbidden-target\"");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/loop"), 1)).startsWith("HTTP/1.1 508 ");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/other"), 1))
                 .startsWith("HTTP/1.1 404 ")

@@ -6,6 +6,8 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
@@ -75,7 +77,9 @@ final class GrpcFixture implements AutoCloseable {
             throw new AssertionError("the raft groups were not ready");
         }
         registry.onListenersOpened();
-        access = AccessService.open(platform, groups.meta(), users);
+        access =
+                AccessService.open(
+                        platform, groups.meta(), users, FeatureGate.at(FormatLevel.NEWEST));
         sessions =
                 new RegistrySessionManager(
                         registry, registry::evict, platform.clock(), MAX_SESSIONS);

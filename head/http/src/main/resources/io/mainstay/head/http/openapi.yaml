@@ -9,7 +9,8 @@ info:
     The API on the `http` listener (port 8700), for operators and their tools. The `mainstay` CLI and the console use only this API.
 
     A node that listens on loopback and has no users requires no authentication. Once users exist, each request needs credentials:
-    HTTP Basic, a Bearer token, or a session cookie. A VIEWER can read, an OPERATOR can also change resources, and an ADMIN can also
+    HTTP Basic, a Bearer token, or a session cookie. A MONITOR can read status and metrics, a VIEWER can also read stored data with its
+    secrets masked, an OPERATOR can also change resources, and an ADMIN can also
     view and manage users. The SERVICE and CLIENT roles have no access, except as stated under the `coordination` tag.
 
     Fields are never removed, but new ones may be added. A field whose name ends in `Ms` is a Unix time or a duration in milliseconds.
@@ -106,7 +107,7 @@ paths:
     get:
       tags: [node]
       operationId: metrics
-      summary: Returns metrics in the Prometheus text format. Requires the VIEWER role.
+      summary: Returns metrics in the Prometheus text format. Requires the MONITOR role.
       responses:
         "200":
           description: The current metrics.
@@ -117,7 +118,7 @@ paths:
     get:
       tags: [node]
       operationId: describe
-      summary: Returns this OpenAPI document. Requires the VIEWER role.
+      summary: Returns this OpenAPI document. Requires the MONITOR role.
       responses:
         "200":
           description: An OpenAPI 3.1 document.
@@ -128,7 +129,7 @@ paths:
     get:
       tags: [node]
       operationId: overview
-      summary: Returns the node's status and statistics. Requires the VIEWER role.
+      summary: Returns the node's status and statistics. Requires the MONITOR role.
       responses:
         "200":
           description: Name, version, addresses, memory, journal, raft groups and registry totals.
@@ -139,7 +140,7 @@ paths:
     get:
       tags: [node]
       operationId: history
-      summary: Returns the node's statistics and events for up to the last 24 hours. Requires the VIEWER role.
+      summary: Returns the node's statistics and events for up to the last 24 hours. Requires the MONITOR role.
       parameters:
         - { name: lastMs, in: query, description: "Length of the period, which ends now.", schema: { type: integer, minimum: 1, maximum: 86400000, default: 600000 } }
         - { name: stepMs, in: query, description: "Sampling interval: 5000 (kept for one hour) or 60000. Default: the shortest interval that covers the period.", schema: { type: integer, enum: [5000, 60000] } }
@@ -168,7 +169,7 @@ paths:
     get:
       tags: [node]
       operationId: access
-      summary: Returns which ports require authentication, and which clients are connected without credentials. Requires the VIEWER role.
+      summary: Returns which ports require authentication, and which clients are connected without credentials. Requires the MONITOR role.
       responses:
         "200":
           description: The access rule of each port, and the unauthenticated clients by name.
@@ -191,7 +192,7 @@ paths:
                 close: { type: array, items: { $ref: "#/components/schemas/Protocol" }, description: "Without `networks`, also removes all network rules of these ports." }
                 open: { type: array, items: { $ref: "#/components/schemas/Protocol" }, description: "Without `networks`, only eureka, grpc, http and zookeeper." }
                 networks: { type: array, items: { type: string }, description: The CIDR blocks whose rules are added or removed., example: [10.1.0.0/16] }
-                role: { type: string, enum: [OPERATOR, VIEWER, SERVICE, CLIENT], description: The role of clients without credentials. Required to open a port to networks. }
+                role: { type: string, enum: [OPERATOR, VIEWER, SERVICE, CLIENT, MONITOR], description: The role of clients without credentials. Required to open a port to networks. }
                 namespace: { type: string, default: default, description: "Their home, and the only namespace that they may use." }
       responses:
         "200":
@@ -208,7 +209,7 @@ paths:
     get:
       tags: [cluster]
       operationId: cluster
-      summary: Returns the cluster's nodes and raft groups, as reported by all nodes that respond within two seconds. Requires the VIEWER role.
+      summary: Returns the cluster's nodes and raft groups, as reported by all nodes that respond within two seconds. Requires the MONITOR role.
       responses:
         "200":
           description: The nodes, the raft groups, and the failures that the cluster can tolerate.
@@ -414,7 +415,7 @@ paths:
     get:
       tags: [cluster]
       operationId: replacement
-      summary: Returns the plan for replacing a node, or the progress of its replacement. Requires the VIEWER role.
+      summary: Returns the plan for replacing a node, or the progress of its replacement. Requires the MONITOR role.
       responses:
         "200":
           description: The plan.
@@ -461,7 +462,7 @@ paths:
     get:
       tags: [cluster]
       operationId: copies
-      summary: Returns the placement of the data replicas (queues, topics and transactions) and the proposed moves. Requires the VIEWER role.
+      summary: Returns the placement of the data replicas (queues, topics and transactions) and the proposed moves. Requires the MONITOR role.
       parameters:
         - name: from
           in: query
@@ -551,7 +552,7 @@ paths:
     get:
       tags: [cluster]
       operationId: removal
-      summary: Returns the plan for permanently removing a node, without removing it. Requires the VIEWER role.
+      summary: Returns the plan for permanently removing a node, without removing it. Requires the MONITOR role.
       parameters:
         - name: evacuate
           in: query
@@ -571,7 +572,7 @@ paths:
     get:
       tags: [cluster]
       operationId: mayStop
-      summary: Checks whether a node can be stopped now without causing an outage. Requires the VIEWER role.
+      summary: Checks whether a node can be stopped now without causing an outage. Requires the MONITOR role.
       responses:
         "200":
           description: The result and its reason.
@@ -584,7 +585,7 @@ paths:
     get:
       tags: [session]
       operationId: whoAmI
-      summary: Returns the caller's identity. Requires the VIEWER role.
+      summary: Returns the caller's identity. Requires the MONITOR role.
       responses:
         "200":
           description: The user and role. The user is empty if no users exist.
@@ -1130,7 +1131,7 @@ paths:
     get:
       tags: [namespaces]
       operationId: namespace
-      summary: Returns a namespace with its quotas and usage. Requires the VIEWER role.
+      summary: Returns a namespace with its quotas and usage. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -1187,7 +1188,7 @@ paths:
     get:
       tags: [registry]
       operationId: namespaces
-      summary: Lists the namespaces that the caller can access. Requires the VIEWER role.
+      summary: Lists the namespaces that the caller can access. Requires the MONITOR role.
       description: |
         A user who is bound to namespaces gets those. Any other caller gets `default` and every namespace that contains services.
       parameters:
@@ -1306,7 +1307,7 @@ paths:
     get:
       tags: [registry]
       operationId: protection
-      summary: Returns whether protection (self-preservation) has suspended evictions, and why. Requires the VIEWER role.
+      summary: Returns whether protection (self-preservation) has suspended evictions, and why. Requires the MONITOR role.
       responses:
         "200":
           description: Whether protection is enabled, the state of the global rule, and the services whose own rule has suspended evictions.
@@ -1785,7 +1786,7 @@ paths:
     get:
       tags: [documents]
       operationId: documentNamespaces
-      summary: Lists the caller's namespaces that have documents or a title. Requires the VIEWER role.
+      summary: Lists the caller's namespaces that have documents or a title. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -1981,7 +1982,7 @@ paths:
     get:
       tags: [redis]
       operationId: redisStatus
-      summary: Returns the memory of the keyspace and the namespace's databases. Requires the VIEWER role.
+      summary: Returns the memory of the keyspace and the namespace's databases. Requires the MONITOR role.
       responses:
         "200":
           description: The status.
@@ -2018,7 +2019,7 @@ paths:
     get:
       tags: [redis]
       operationId: redisShards
-      summary: Returns the raft groups that hold the namespace's keys, as this node knows them. Requires the VIEWER role.
+      summary: Returns the raft groups that hold the namespace's keys, as this node knows them. Requires the MONITOR role.
       responses:
         "200":
           description: The shards.
@@ -2517,7 +2518,7 @@ paths:
     get:
       tags: [messaging]
       operationId: vhosts
-      summary: Lists the virtual hosts. Requires the VIEWER role.
+      summary: Lists the virtual hosts. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2544,7 +2545,7 @@ paths:
     get:
       tags: [messaging]
       operationId: vhost
-      summary: Returns a virtual host. Requires the VIEWER role.
+      summary: Returns a virtual host. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -2591,7 +2592,7 @@ paths:
     get:
       tags: [messaging]
       operationId: topics
-      summary: Lists the topics, with their sizes. Requires the VIEWER role.
+      summary: Lists the topics, with their sizes. Requires the MONITOR role.
       parameters:
         - { name: hideInternal, in: query, description: Omits the topics of consumer offsets and transaction state., schema: { type: boolean, default: false } }
         - $ref: "#/components/parameters/Namespace"
@@ -2621,7 +2622,7 @@ paths:
     get:
       tags: [messaging]
       operationId: topic
-      summary: Returns the partitions and settings of a topic. Requires the VIEWER role.
+      summary: Returns the partitions and settings of a topic. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -2712,7 +2713,7 @@ paths:
     get:
       tags: [messaging]
       operationId: topicSettings
-      summary: Describes the settings that a topic can have. Requires the VIEWER role.
+      summary: Describes the settings that a topic can have. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2761,11 +2762,54 @@ paths:
     post:
       tags: [messaging]
       operationId: changeKafkaAcls
-      summary: Adds and removes Kafka ACLs atomically. Requires the ADMIN role.
+      summary: Adds and removes Kafka ACLs atomically. A resource that loses its last ALLOW stays closed. Requires the ADMIN role.
       parameters:
         - $ref: "#/components/parameters/Namespace"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/KafkaAclChange" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/acls/closed:
+    get:
+      tags: [messaging]
+      operationId: closedKafkaResources
+      summary: Lists the resources that have lost their last ALLOW, and stay closed until they are opened. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+        - { name: topic, in: query, description: Returns only those that apply to this topic., schema: { type: string } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/AclPattern" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/acls/open:
+    post:
+      tags: [messaging]
+      operationId: openKafkaResource
+      summary: Opens a closed resource to all users, within their roles and other ACLs. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/AclPattern" } } }
       responses:
         "200":
           description: Success.
@@ -2840,7 +2884,7 @@ paths:
     get:
       tags: [messaging]
       operationId: groups
-      summary: Lists the consumer groups. Requires the VIEWER role.
+      summary: Lists the consumer groups. Requires the MONITOR role.
       parameters:
         - { name: topic, in: query, description: "Selects the groups with an offset in this topic, and their lag in it.", schema: { type: string } }
         - $ref: "#/components/parameters/Namespace"
@@ -2870,7 +2914,7 @@ paths:
     get:
       tags: [messaging]
       operationId: group
-      summary: Returns the members, committed offsets and lag of a consumer group. Requires the VIEWER role.
+      summary: Returns the members, committed offsets and lag of a consumer group. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -2929,7 +2973,7 @@ paths:
     get:
       tags: [messaging]
       operationId: exchanges
-      summary: Lists the exchanges of a virtual host. Requires the VIEWER role.
+      summary: Lists the exchanges of a virtual host. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2957,7 +3001,7 @@ paths:
     get:
       tags: [messaging]
       operationId: exchange
-      summary: Returns an exchange. The default exchange has no name, so it appears only in the list. Requires the VIEWER role.
+      summary: Returns an exchange. The default exchange has no name, so it appears only in the list. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -3003,7 +3047,7 @@ paths:
     get:
       tags: [messaging]
       operationId: bindings
-      summary: Lists the bindings of a virtual host. Requires the VIEWER role.
+      summary: Lists the bindings of a virtual host. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3066,7 +3110,7 @@ paths:
     get:
       tags: [messaging]
       operationId: policies
-      summary: Lists the policies of a virtual host, including operator policies. Requires the VIEWER role.
+      summary: Lists the policies of a virtual host, including operator policies. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3094,7 +3138,7 @@ paths:
     get:
       tags: [messaging]
       operationId: policy
-      summary: Returns a policy, or an operator policy if `operator=true`. Requires the VIEWER role.
+      summary: Returns a policy, or an operator policy if `operator=true`. Requires the MONITOR role.
       parameters:
         - { name: operator, in: query, schema: { type: boolean, default: false } }
       responses:
@@ -3220,7 +3264,7 @@ paths:
     get:
       tags: [messaging]
       operationId: vhostLimits
-      summary: Lists the limits of all virtual hosts. Each has `vhost`, `limit` and its maximum, `most`. Requires the VIEWER role.
+      summary: Lists the limits of all virtual hosts. Each has `vhost`, `limit` and its maximum, `most`. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3248,7 +3292,7 @@ paths:
     get:
       tags: [messaging]
       operationId: vhostLimit
-      summary: Returns a virtual host limit. Requires the VIEWER role.
+      summary: Returns a virtual host limit. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -3372,7 +3416,7 @@ paths:
     get:
       tags: [messaging]
       operationId: mqttSessions
-      summary: Lists MQTT sessions, ordered by client id. Requires the VIEWER role.
+      summary: Lists MQTT sessions, ordered by client id. Requires the MONITOR role.
       parameters:
         - { name: prefix, in: query, description: "The start of the client ids.", schema: { type: string } }
         - { name: cursor, in: query, description: "The `cursor` of the previous page.", schema: { type: string } }
@@ -3458,7 +3502,7 @@ paths:
     get:
       tags: [messaging]
       operationId: durableSubscriptions
-      summary: Lists durable JMS subscriptions. Requires the VIEWER role.
+      summary: Lists durable JMS subscriptions. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3507,7 +3551,7 @@ paths:
     get:
       tags: [messaging]
       operationId: xaBranches
-      summary: Lists unfinished XA branches. Requires the VIEWER role.
+      summary: Lists unfinished XA branches. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3615,7 +3659,7 @@ paths:
     get:
       tags: [messaging]
       operationId: queues
-      summary: Lists the queues of a virtual host, with their statistics. Requires the VIEWER role.
+      summary: Lists the queues of a virtual host, with their statistics. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -3643,7 +3687,7 @@ paths:
     get:
       tags: [messaging]
       operationId: queue
-      summary: Returns a queue, with its statistics. Requires the VIEWER role.
+      summary: Returns a queue, with its statistics. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -3807,7 +3851,7 @@ paths:
     get:
       tags: [messaging]
       operationId: connections
-      summary: Lists the client connections of all nodes. Requires the VIEWER role.
+      summary: Lists the client connections of all nodes. Requires the MONITOR role.
       parameters:
         - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
         - $ref: "#/components/parameters/Page"
@@ -3830,7 +3874,7 @@ paths:
     get:
       tags: [messaging]
       operationId: connection
-      summary: Returns a connection, with its channels and their consumers. Requires the VIEWER role.
+      summary: Returns a connection, with its channels and their consumers. Requires the MONITOR role.
       responses:
         "200":
           description: Success.
@@ -3878,7 +3922,7 @@ paths:
     get:
       tags: [messaging]
       operationId: channels
-      summary: Lists the channels of all connections. Requires the VIEWER role.
+      summary: Lists the channels of all connections. Requires the MONITOR role.
       parameters:
         - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
         - $ref: "#/components/parameters/Page"
@@ -3899,7 +3943,7 @@ paths:
     get:
       tags: [messaging]
       operationId: consumers
-      summary: Lists the consumers of all channels. Requires the VIEWER role.
+      summary: Lists the consumers of all channels. Requires the MONITOR role.
       parameters:
         - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
         - { name: queue, in: query, description: Filters by queue., schema: { type: string } }
@@ -4242,7 +4286,7 @@ paths:
     get:
       tags: [traffic]
       operationId: protocols
-      summary: Lists the connections, requests and errors of each protocol, summed over all nodes. Requires the VIEWER role.
+      summary: Lists the connections, requests and errors of each protocol, summed over all nodes. Requires the MONITOR role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -4261,7 +4305,7 @@ paths:
     get:
       tags: [traffic]
       operationId: clientConnections
-      summary: Lists the connections of all protocols and nodes. Requires the VIEWER role.
+      summary: Lists the connections of all protocols and nodes. Requires the MONITOR role.
       parameters:
         - { name: protocol, in: query, description: "Only this protocol, such as kafka.", schema: { type: string } }
         - { name: search, in: query, description: "Like `name`, but applied by each node before the limit on its connections. `total` then counts the matches.", schema: { type: string } }
@@ -4672,7 +4716,7 @@ paths:
     get:
       tags: [coordination]
       operationId: serverCommands
-      summary: Lists the supported ZooKeeper AdminServer commands. Requires the VIEWER role.
+      summary: Lists the supported ZooKeeper AdminServer commands. Requires the MONITOR role.
       responses:
         "200":
           description: The names, as `commands`.
@@ -4686,7 +4730,7 @@ paths:
     get:
       tags: [coordination]
       operationId: serverCommand
-      summary: Runs a ZooKeeper AdminServer command and responds in ZooKeeper's format. Requires the VIEWER role.
+      summary: Runs a ZooKeeper AdminServer command and responds in ZooKeeper's format. Requires the VIEWER role, or MONITOR for `ruok`, `isro`, `srvr` and `mntr`.
       responses:
         "200":
           description: "`command`, `error` (null) and the command's output."
@@ -5177,7 +5221,7 @@ components:
         priority: { type: integer, minimum: 0, maximum: 255 }
         ttlMs: { type: integer, minimum: 0 }
         persistent: { type: boolean, default: true }
-    Role: { enum: [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT] }
+    Role: { enum: [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT, MONITOR] }
     Password: { type: string, format: password, minLength: 8, maxLength: 256 }
     Status: { enum: [UP, DOWN, STARTING, OUT_OF_SERVICE, UNKNOWN] }
     Port:
@@ -5662,10 +5706,10 @@ components:
       required: [users, openTo, keptOpen, networks, clients, warnings]
       properties:
         users: { type: boolean, description: Whether any users exist. }
-        openTo: { type: object, description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.", additionalProperties: { type: string } }
+        openTo: { type: object, description: "For each port and for `messaging`: `users`, `users and open networks`, or a description of the clients that are accepted without credentials.", additionalProperties: { type: string } }
         keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
         networks: { type: array, items: { $ref: "#/components/schemas/NetworkRule" }, maxItems: 255, description: "The network rules of the caller's namespaces." }
-        clients: { type: array, items: { $ref: "#/components/schemas/AnonymousClient" }, maxItems: 1000, description: The clients that connected to an open port. }
+        clients: { type: array, items: { $ref: "#/components/schemas/AnonymousClient" }, maxItems: 1000, description: The clients that connected to an open port or from an open network. }
         warnings: { type: array, items: { type: string }, description: "The reasons why `clients` is incomplete; empty if it is complete." }
     Protocol:
       description: A protocol that clients log in to, on any of its ports.
@@ -5681,14 +5725,16 @@ components:
         role: { $ref: "#/components/schemas/Role" }
         namespace: { type: string }
     AnonymousClient:
-      description: The clients with one name on a port that requires no credentials.
+      description: The clients with one name that need no credentials, on an open port or by a network rule.
       type: object
-      required: [port, protocol, name, count]
+      required: [port, protocol, name, count, listener, networks]
       properties:
         port: { type: string, description: A key of `openTo`. }
         protocol: { type: string, description: "The protocol, as in the list of connections." }
         name: { type: string, description: "For instances their service, prefixed with its namespace and a slash unless the namespace is `default`. For connections the client's name or else its address; for `messaging`, a user name." }
         count: { type: integer, description: Number of instances or connections. }
+        listener: { type: string, description: The name by which a request to close ports knows their protocol. }
+        networks: { type: array, items: { type: string }, description: The networks of the rules that admit them. }
     ChangedPorts:
       description: The ports that were closed or opened.
       type: object
@@ -6558,6 +6604,14 @@ components:
         host: { type: string, description: "An address or `*`." }
         operation: { type: string, description: "Such as `all`, `read`, `write` or `alter_configs`." }
         permission: { type: string, description: "`allow` or `deny`." }
+    AclPattern:
+      description: "The resources that a Kafka ACL applies to."
+      type: object
+      required: [resource, pattern, name]
+      properties:
+        resource: { type: string, description: "`topic`, `group` or `transactional_id`." }
+        pattern: { type: string, description: "`literal` or `prefixed`." }
+        name: { type: string, description: "A name, a prefix, or `*`." }
     KafkaAclChange:
       description: "Up to 100 ACLs to add, and 100 to remove."
       type: object

@@ -20,6 +20,8 @@ import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
@@ -159,7 +161,9 @@ public final class AdminFixture implements AutoCloseable {
         if (!groups.awaitReady(TIMEOUT)) {
             throw new AssertionError("the raft groups were not ready");
         }
-        access = AccessService.open(platform, groups.meta(), users);
+        access =
+                AccessService.open(
+                        platform, groups.meta(), users, FeatureGate.at(FormatLevel.NEWEST));
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);

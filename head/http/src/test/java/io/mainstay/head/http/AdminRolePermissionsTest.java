@@ -50,7 +50,9 @@ class AdminRolePermissionsTest {
         assertThat(
                         routes(
                                 route ->
-                                        route.permission().action() == Action.MONITOR
+                                        (route.permission().action() == Action.MONITOR
+                                                        || route.permission().action()
+                                                                == Action.INSPECT)
                                                 && !route.method().equals(HttpMethod.GET)))
                 .containsExactlyInAnyOrder(
                         "PUT /api/v1/users/{user}/password",

@@ -73,6 +73,7 @@ class AuthorizationOrderTest {
         api = new AdminFixture(directory);
         api.createUsers();
         createUser("client", "\"role\":\"CLIENT\"");
+        createUser("monitor", "\"role\":\"MONITOR\"");
         createUser("bound", "\"role\":\"OPERATOR\",\"namespaces\":[\"own\"],\"home\":\"own\"");
         putAsRoot("/namespaces/other", "{}");
         putAsRoot("/messaging/vhosts/other", "{}");

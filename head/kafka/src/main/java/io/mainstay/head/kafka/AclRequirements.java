@@ -33,7 +33,6 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
-import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -145,14 +144,6 @@ final class AclRequirements {
 
     private boolean addForTopics(ApiMessage request) {
         switch (request) {
-            case FetchRequestData fetch ->
-                    fetch.topics()
-                            .forEach(
-                                    each ->
-                                            requireTopic(
-                                                    KafkaAcl.READ,
-                                                    topicName(
-                                                            topics, each.topic(), each.topicId())));
             case ListOffsetsRequestData list ->
                     list.topics().forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each.name()));
             case OffsetForLeaderEpochRequestData epochs ->

@@ -16,6 +16,10 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -28,6 +32,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -39,7 +44,7 @@ import java.util.function.UnaryOperator;
 /// Authorizes requests against the ACLs. Admins are always allowed, and so is every user while no
 /// ACLs exist.
 ///
-/// A request that needs a permission its sender lacks is rejected as a whole. In Produce and
+/// A request that needs a permission its sender lacks is rejected as a whole. In Produce, Fetch and
 /// Metadata requests only the unauthorized topics are rejected. List responses omit what the client
 /// may not describe.
 record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
@@ -65,6 +70,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         Requester requester = new Requester(permissions, call);
         switch (call.request().data()) {
             case ProduceRequestData request -> authorizeProduce(requester, request, next);
+            case FetchRequestData request -> authorizeFetch(requester, request, next);
             // Their handlers check each topic.
             case MetadataRequestData _, DescribeTopicPartitionsRequestData _ -> next.accept(call);
             default -> {
@@ -218,6 +224,48 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
                                     }
                                     return message;
                                 }));
+    }
+
+    /// A consumer reports the error of a partition, but repeats a fetch that fails as a whole forever.
+    private void authorizeFetch(
+            Requester requester, FetchRequestData request, Consumer<KafkaCall> next) {
+        List<FetchTopic> allowed = new ArrayList<>();
+        List<FetchableTopicResponse> denied = new ArrayList<>();
+        for (FetchTopic topic : request.topics()) {
+            String name = AclRequirements.topicName(logs.topics(), topic.topic(), topic.topicId());
+            if (name == null || requester.authorize(KafkaAcl.READ, KafkaAcl.TOPIC, name)) {
+                allowed.add(topic);
+            } else {
+                denied.add(deniedResponse(topic));
+            }
+        }
+        request.setTopics(allowed);
+        next.accept(
+                denied.isEmpty()
+                        ? requester.call()
+                        : withResponseFilter(
+                                requester.call(),
+                                message -> {
+                                    if (message instanceof FetchResponseData response
+                                            && response.errorCode() == 0) {
+                                        response.responses().addAll(denied);
+                                    }
+                                    return message;
+                                }));
+    }
+
+    private static FetchableTopicResponse deniedResponse(FetchTopic topic) {
+        return new FetchableTopicResponse()
+                .setTopic(topic.topic())
+                .setTopicId(topic.topicId())
+                .setPartitions(
+                        topic.partitions().stream()
+                                .map(
+                                        each ->
+                                                FetchResponse.partitionResponse(
+                                                        each.partition(),
+                                                        Errors.TOPIC_AUTHORIZATION_FAILED))
+                                .toList());
     }
 
     private static TopicProduceResponse deniedResponse(TopicProduceData topic) {

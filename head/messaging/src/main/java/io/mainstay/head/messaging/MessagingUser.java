@@ -97,17 +97,18 @@ public final class MessagingUser implements ClientUser {
     }
 
     @Override
-    public boolean canAccessNamespace(String namespace) {
+    public boolean canWriteTopics(String namespace) {
         Principal current = currentUser();
-        return current != null && current.canAccess(namespace);
+        return current != null && Authorizer.topicWriter(current).test(namespace);
     }
 
     @Override
-    public @Nullable String findDenial(TopicStreamGuard.Topic topic) {
+    public @Nullable String findDenial(
+            TopologyView.Operation operation, TopicStreamGuard.Topic topic) {
+        Action action = operation == TopologyView.Operation.READ ? Action.READ : Action.WRITE;
         Principal current = currentUser();
         Resource resource = new Resource(ResourceType.TOPIC, topic.namespace(), topic.name());
-        return current != null
-                        && Authorizer.authorize(current, Action.MESSAGE, resource).isAllowed()
+        return current != null && Authorizer.authorize(current, action, resource).isAllowed()
                 ? null
                 : resource.toString();
     }

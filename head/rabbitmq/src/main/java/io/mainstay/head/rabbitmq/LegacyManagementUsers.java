@@ -2,12 +2,11 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
-import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.platform.Platform;
 
-/// Reports the users that are VIEWERs only because a release before 0.3.0 imported them with the
-/// tag `management` or `policymaker`. They can read outside their virtual hosts.
+/// Reports the users that are VIEWERs only because an earlier release imported them from RabbitMQ.
+/// They can read data outside their virtual hosts. One whose only tag was `monitoring` is stored like any VIEWER, and is not found.
 public final class LegacyManagementUsers {
 
     public static final String FILE = "management-viewers.txt";
@@ -15,7 +14,7 @@ public final class LegacyManagementUsers {
     public static final UserWarningFile.Warning WARNING =
             UserWarningFile.Warning.ofUsers(
                     FILE,
-                    user -> user.role() == Role.VIEWER && UserTags.isConfinedToVhosts(user.tags()),
+                    user -> user.role() == Role.VIEWER && !user.tags().isEmpty(),
                     "Users imported from RabbitMQ are VIEWERs, and can read outside their virtual hosts",
                     "run 'mainstay user update NAME --role client' for each, then import the definitions again");
 

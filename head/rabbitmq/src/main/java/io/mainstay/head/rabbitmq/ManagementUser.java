@@ -127,12 +127,15 @@ record ManagementUser(
 
     /// Checks that the user may write to the Kafka topics that a message for this queue can reach.
     void checkPublishTarget(TopologyView view, QueueView queue) throws ManagementApiException {
-        checkKafkaTopic(new TopicStreamGuard(view, principal::canAccess).findForTarget(queue));
+        checkKafkaTopic(
+                new TopicStreamGuard(view, Authorizer.topicWriter(principal)).findForTarget(queue));
     }
 
     /// Checks that the user may write to the Kafka topics that a change creates a route to.
     void checkTopicRoutes(TopologyView view, TopologyChange change) throws ManagementApiException {
-        checkKafkaTopic(new TopicStreamGuard(view, principal::canAccess).findForChange(change));
+        checkKafkaTopic(
+                new TopicStreamGuard(view, Authorizer.topicWriter(principal))
+                        .findForChange(change));
     }
 
     private void checkKafkaTopic(TopicStreamGuard.@Nullable Topic topic)
@@ -141,7 +144,7 @@ record ManagementUser(
             return;
         }
         Resource resource = new Resource(ResourceType.TOPIC, topic.namespace(), topic.name());
-        if (!Authorizer.authorize(principal, Action.MESSAGE, resource).isAllowed()) {
+        if (!Authorizer.authorize(principal, Action.WRITE, resource).isAllowed()) {
             throw ManagementApiException.notAuthorised(
                     "ACCESS_REFUSED - write access to %s refused for user '%s'"
                             .formatted(resource, name));

@@ -68,7 +68,7 @@ public final class RabbitMetricsHead implements Head {
                                         HttpResponses.reject(
                                                 request,
                                                 403,
-                                                "Reading metrics requires the role ADMIN, OPERATOR or VIEWER.");
+                                                "Reading metrics requires the role ADMIN, OPERATOR, VIEWER or MONITOR.");
                                     }
                                 });
                     }

@@ -47,9 +47,10 @@ class LegacyManagementUsersTest {
         Path file = directory.resolve(LegacyManagementUsers.FILE);
 
         LegacyManagementUsers.watch(access, RealPlatform.at(directory));
-        assertThat(file).hasContent("old");
+        assertThat(file).hasContent("old\nmonitor");
 
         users.set(0, user("old", Role.CLIENT));
+        users.set(2, user("monitor", Role.MONITOR));
         listeners.forEach(Runnable::run);
         await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(file));
     }

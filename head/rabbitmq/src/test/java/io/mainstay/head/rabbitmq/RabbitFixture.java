@@ -10,6 +10,8 @@ import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -118,7 +120,9 @@ final class RabbitFixture implements AutoCloseable {
         if (!groups.awaitReady(TIMEOUT)) {
             throw new AssertionError("the raft groups were not ready");
         }
-        access = AccessService.open(platform, groups.meta(), users);
+        access =
+                AccessService.open(
+                        platform, groups.meta(), users, FeatureGate.at(FormatLevel.NEWEST));
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);

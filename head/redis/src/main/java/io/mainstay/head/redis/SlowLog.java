@@ -37,7 +37,7 @@ final class SlowLog {
                 (connection, args) ->
                         ifAllowed(
                                 connection,
-                                Action.MONITOR,
+                                Action.INSPECT,
                                 log -> log.get(connection.login().namespace(), args)));
         router.add(
                 "slowlog|len",
@@ -45,7 +45,7 @@ final class SlowLog {
                 (connection, _) ->
                         ifAllowed(
                                 connection,
-                                Action.MONITOR,
+                                Action.INSPECT,
                                 log ->
                                         Reply.of(
                                                 log.latest(

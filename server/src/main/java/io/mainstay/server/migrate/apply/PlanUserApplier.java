@@ -170,7 +170,7 @@ public final class PlanUserApplier {
     /// Completes a user of the definitions, which know neither roles nor weak passwords.
     private void adopt(PlannedUser user) {
         String role = String.valueOf(CliJson.member(client.get(userPath(user.name())), "role"));
-        boolean lacksRole = user.isService() && role.matches("CLIENT|VIEWER");
+        boolean lacksRole = user.isService() && role.matches("CLIENT|VIEWER|MONITOR");
         if (imported.contains(user.name())) {
             client.put(userPath(user.name()), body(user, lacksRole ? "SERVICE" : role));
             report(Effect.CREATED, "user " + user.name());

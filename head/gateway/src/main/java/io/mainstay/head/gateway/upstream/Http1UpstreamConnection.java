@@ -181,7 +181,8 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
             fail(
                     new UpstreamFailure(
                             Cause.BAD_RESPONSE,
-                            "sent an invalid HTTP response: " + e.getMessage()));
+                            "sent an invalid HTTP response",
+                            String.valueOf(e.getMessage())));
         } finally {
             in.release();
         }
@@ -281,7 +282,11 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
-        fail(new UpstreamFailure(Cause.CLOSED, "aborted the connection: " + cause.getMessage()));
+        fail(
+                new UpstreamFailure(
+                        Cause.CLOSED,
+                        "aborted the connection",
+                        String.valueOf(cause.getMessage())));
     }
 
     private void fail(UpstreamFailure failure) {

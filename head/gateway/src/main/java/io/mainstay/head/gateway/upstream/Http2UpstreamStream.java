@@ -199,6 +199,8 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
-        fail(new UpstreamFailure(Cause.CLOSED, "aborted the stream: " + cause.getMessage()));
+        fail(
+                new UpstreamFailure(
+                        Cause.CLOSED, "aborted the stream", String.valueOf(cause.getMessage())));
     }
 }

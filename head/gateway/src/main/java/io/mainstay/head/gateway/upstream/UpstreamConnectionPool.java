@@ -255,8 +255,7 @@ public final class UpstreamConnectionPool {
         if (rejection.isPresent()) {
             connectHandler.onFailure(
                     new UpstreamFailure(
-                            Cause.FORBIDDEN,
-                            "is not an allowed gateway target: " + rejection.get()));
+                            Cause.FORBIDDEN, "is not an allowed gateway target", rejection.get()));
             return;
         }
         SslContext tls;
@@ -266,8 +265,8 @@ public final class UpstreamConnectionPool {
             connectHandler.onFailure(
                     new UpstreamFailure(
                             Cause.TLS,
-                            "was not called: the gateway cannot load its TLS certificate: "
-                                    + e.getMessage()));
+                            "was not called: the gateway cannot load its TLS certificate",
+                            String.valueOf(e.getMessage())));
             return;
         }
         ChannelFuture connecting =
@@ -346,8 +345,8 @@ public final class UpstreamConnectionPool {
                                 connectHandler.onFailure(
                                         new UpstreamFailure(
                                                 Cause.TLS,
-                                                "failed the TLS handshake: "
-                                                        + handshake.cause().getMessage()));
+                                                "failed the TLS handshake",
+                                                String.valueOf(handshake.cause().getMessage())));
                             }
                         });
     }

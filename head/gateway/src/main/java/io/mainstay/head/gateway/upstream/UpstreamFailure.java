@@ -2,8 +2,13 @@ package io.mainstay.head.gateway.upstream;
 
 /// The reason why a service did not respond.
 ///
-/// @param message the human-readable text, which follows the service's name
-public record UpstreamFailure(Cause cause, String message) {
+/// @param message the text for the client, which follows the service's name. It names no address
+/// @param detail for the log only; may be empty
+public record UpstreamFailure(Cause cause, String message, String detail) {
+
+    public UpstreamFailure(Cause cause, String message) {
+        this(cause, message, "");
+    }
 
     /// The kind of failure, with the HTTP status that the client receives.
     public enum Cause {

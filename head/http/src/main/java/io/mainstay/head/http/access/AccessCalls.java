@@ -99,10 +99,12 @@ final class AccessCalls {
 
     private CompletableFuture<FoundClients> findAnonymousClients(AdminRequest request) {
         Map<String, String> open = ports.openProtocols();
-        if (open.isEmpty()) {
+        Map<String, String> ruled = ports.networkProtocols();
+        if (open.isEmpty() && ruled.isEmpty()) {
             return CompletableFuture.completedFuture(new FoundClients(List.of(), List.of()));
         }
-        AnonymousClients clients = new AnonymousClients(open, request.principal());
+        AnonymousClients clients =
+                new AnonymousClients(open, ruled, access.networkRules(), request.principal());
         clients.addInstances(registry);
         if (traffic == null) {
             return CompletableFuture.completedFuture(new FoundClients(clients.toJson(), List.of()));

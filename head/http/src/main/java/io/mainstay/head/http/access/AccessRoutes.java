@@ -11,6 +11,7 @@ import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.kv.api.KvStores;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,8 @@ public final class AccessRoutes {
                                 new NamespaceUsage(context),
                                 context.find(Documents.class),
                                 context.find(KeyspaceService.class),
-                                context.find(KvStores.class))
+                                context.find(KvStores.class),
+                                context.find(TopicNamespaces.class))
                         .routes());
         return routes;
     }

@@ -1,6 +1,15 @@
 package io.mainstay.head.http.access;
 
-/// The clients with one name on a port that requires no credentials.
+import java.util.List;
+
+/// Clients with one name that need no credentials.
 ///
-/// @param protocol as in the list of connections
-record AnonymousClientJson(String port, String protocol, String name, int count) {}
+/// @param listener the name by which `access close` knows their protocol
+/// @param networks those of the network rules that admit them
+record AnonymousClientJson(
+        String port,
+        String protocol,
+        String name,
+        int count,
+        String listener,
+        List<String> networks) {}

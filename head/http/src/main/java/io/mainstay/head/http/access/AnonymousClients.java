@@ -1,7 +1,11 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkClient;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.outbound.IpNetwork;
 import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.base.traffic.ConnectionSnapshot;
@@ -11,14 +15,16 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.ServiceSummary;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Counts, for one request, the clients of the protocols that require no credentials. Those ignore
-/// credentials, so some of these clients may already send valid ones.
+/// credentials, so some of these clients may already send valid ones. Also counts the clients that network rules have admitted.
 final class AnonymousClients {
 
     /// Stands for the connections that are too many to be listed.
@@ -27,13 +33,28 @@ final class AnonymousClients {
     private static final int MAX_ENTRIES = 1_000;
 
     private final Map<String, String> portByProtocol;
+    private final Map<String, String> ruledPorts;
+    private final List<NetworkRule> rules;
     private final Principal caller;
 
-    /// By protocol and name.
-    private final Map<String, Map<String, Integer>> counts = new TreeMap<>();
+    private record Client(String name, List<String> networks) {}
+
+    private static final Comparator<Client> ORDER =
+            Comparator.comparing(Client::name)
+                    .thenComparing(client -> client.networks().toString());
+
+    /// By protocol.
+    private final Map<String, Map<Client, Integer>> counts = new TreeMap<>();
 
     /// @param portByProtocol see [PortAccess#openProtocols]
-    AnonymousClients(Map<String, String> portByProtocol, Principal caller) {
+    /// @param ruledPorts see [PortAccess#networkProtocols]
+    AnonymousClients(
+            Map<String, String> portByProtocol,
+            Map<String, String> ruledPorts,
+            List<NetworkRule> rules,
+            Principal caller) {
+        this.ruledPorts = ruledPorts;
+        this.rules = rules;
         this.portByProtocol = portByProtocol;
         this.caller = caller;
     }
@@ -74,9 +95,16 @@ final class AnonymousClients {
         totals.forEach(total -> unlisted.merge(total.protocol(), total.connections(), Long::sum));
         for (ConnectionSnapshot connection : connections.all()) {
             unlisted.merge(connection.protocol(), -1L, Long::sum);
-            if (caller.canAccess(connection.client().namespace())
-                    && !isExempt(connection, callerAgent)) {
-                count(connection.protocol(), nameOf(connection), 1);
+            boolean isAnonymous =
+                    portByProtocol.containsKey(connection.protocol())
+                            ? !isExempt(connection, callerAgent)
+                            : ruledPorts.containsKey(connection.protocol())
+                                    && connection.client().user().equals(NetworkClient.NAME);
+            if (isAnonymous && caller.canAccess(connection.client().namespace())) {
+                add(
+                        connection.protocol(),
+                        new Client(nameOf(connection), networksOf(connection)),
+                        1);
             }
         }
         // Otherwise a difference only means that a client came or went between the two reports.
@@ -92,10 +120,24 @@ final class AnonymousClients {
                 && (!client.user().isEmpty() || client.name().equals(callerAgent));
     }
 
+    private List<String> networksOf(ConnectionSnapshot connection) {
+        if (!ruledPorts.containsKey(connection.protocol()) || connection.host().isEmpty()) {
+            return List.of();
+        }
+        ClientProtocol protocol = ClientProtocol.ofListener(connection.protocol());
+        InetAddress address = InetAddress.ofLiteral(connection.host().replaceFirst("%.*", ""));
+        return rules.stream()
+                .filter(rule -> rule.protocol() == protocol && caller.canAccess(rule.namespace()))
+                .map(NetworkRule::network)
+                .filter(network -> IpNetwork.parse(network).contains(address))
+                .toList();
+    }
+
     private String nameOf(ConnectionSnapshot connection) {
         ClientIdentity client = connection.client();
         if (PortAccess.MESSAGING.equals(portByProtocol.get(connection.protocol()))
-                && !client.user().isEmpty()) {
+                && !client.user().isEmpty()
+                && !client.user().equals(NetworkClient.NAME)) {
             return client.user();
         }
         return client.name().isEmpty() ? connection.host() : client.name();
@@ -103,9 +145,13 @@ final class AnonymousClients {
 
     private void count(String protocol, String name, int number) {
         if (number > 0 && portByProtocol.containsKey(protocol)) {
-            counts.computeIfAbsent(protocol, _ -> new TreeMap<>())
-                    .merge(name, number, Integer::sum);
+            add(protocol, new Client(name, List.of()), number);
         }
+    }
+
+    private void add(String protocol, Client client, int number) {
+        counts.computeIfAbsent(protocol, _ -> new TreeMap<>(ORDER))
+                .merge(client, number, Integer::sum);
     }
 
     /// The protocols share the limit, so that many clients of one cannot hide another.
@@ -113,13 +159,24 @@ final class AnonymousClients {
         List<AnonymousClientJson> clients = new ArrayList<>();
         counts.forEach(
                 (protocol, names) -> {
-                    String port = portByProtocol.getOrDefault(protocol, protocol);
+                    String port =
+                            portByProtocol.getOrDefault(
+                                    protocol, ruledPorts.getOrDefault(protocol, protocol));
+                    String listener =
+                            ClientProtocol.ofListener(protocol) instanceof ClientProtocol known
+                                    ? known.externalName()
+                                    : protocol;
                     names.entrySet().stream()
                             .limit(MAX_ENTRIES / counts.size())
                             .map(
                                     each ->
                                             new AnonymousClientJson(
-                                                    port, protocol, each.getKey(), each.getValue()))
+                                                    port,
+                                                    protocol,
+                                                    each.getKey().name(),
+                                                    each.getValue(),
+                                                    listener,
+                                                    each.getKey().networks()))
                             .forEach(clients::add);
                 });
         return clients;

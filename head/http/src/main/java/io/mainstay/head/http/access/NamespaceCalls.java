@@ -22,6 +22,8 @@ import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.kv.api.KvStores;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.namespace.TopicNamespaces;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -49,13 +51,16 @@ final class NamespaceCalls {
     private final @Nullable Documents documents;
     private final @Nullable KeyspaceService keyspace;
     private final @Nullable KvStores stores;
+    private final @Nullable TopicNamespaces topics;
 
     NamespaceCalls(
             AccessControl access,
             NamespaceUsage usage,
             @Nullable Documents documents,
             @Nullable KeyspaceService keyspace,
-            @Nullable KvStores stores) {
+            @Nullable KvStores stores,
+            @Nullable TopicNamespaces topics) {
+        this.topics = topics;
         this.access = access;
         this.usage = usage;
         this.documents = documents;
@@ -290,7 +295,7 @@ final class NamespaceCalls {
 
     private void removeDocumentHistory(AdminRequest request, String name) {
         if (documents == null) {
-            removeFromAccess(request, name);
+            removeClosedResources(request, name);
         } else {
             // A new namespace of this name must not inherit the history of removed documents.
             documents.removeNamespace(
@@ -307,12 +312,23 @@ final class NamespaceCalls {
     private void onHistoryRemoved(
             AdminRequest request, String name, Result<DocumentWrite> outcome) {
         if (outcome.isApplied()) {
-            removeFromAccess(request, name);
+            removeClosedResources(request, name);
         } else if (outcome instanceof Result.Rejected<DocumentWrite> rejected
                 && rejected.reason() == Result.Kind.CONFLICT) {
             respondInUse(request, name, Quota.DOCUMENTS.externalName());
         } else {
             respondUnavailable(request);
+        }
+    }
+
+    private void removeClosedResources(AdminRequest request, String name) {
+        AclStore acls = topics == null ? null : topics.in(name).acls();
+        if (acls == null || acls.current().closed().isEmpty()) {
+            removeFromAccess(request, name);
+        } else {
+            request.whenDone(
+                    acls.open(acls.current().closed()),
+                    result -> request.respondTo(result, _ -> removeFromAccess(request, name)));
         }
     }
 

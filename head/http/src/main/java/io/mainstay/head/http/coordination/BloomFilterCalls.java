@@ -27,7 +27,7 @@ final class BloomFilterCalls {
                 factory.route(
                         HttpMethod.GET,
                         "filters",
-                        CoordinationPermissions.MONITOR_LOCKS,
+                        CoordinationPermissions.INSPECT_LOCKS,
                         ResponseType.pageOf(BloomFilterJson.class),
                         BloomFilterCalls::list),
                 factory.route(

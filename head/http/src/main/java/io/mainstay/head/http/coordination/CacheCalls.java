@@ -44,7 +44,7 @@ final class CacheCalls {
                 factory.route(
                         HttpMethod.GET,
                         "caches",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.CACHE),
+                        AdminPermission.inRequestedNamespace(Action.INSPECT, ResourceType.CACHE),
                         ResponseType.pageOf(CacheJson.class),
                         CacheCalls::list),
                 factory.route(

@@ -9,8 +9,9 @@ import io.mainstay.head.http.router.AdminPermission;
 final class CoordinationPermissions {
 
     static final AdminPermission MONITOR_ZNODES = unnamed(Action.MONITOR, ResourceType.ZNODE);
+    static final AdminPermission INSPECT_ZNODES = unnamed(Action.INSPECT, ResourceType.ZNODE);
     static final AdminPermission OPERATE_ZNODES = unnamed(Action.OPERATE, ResourceType.ZNODE);
-    static final AdminPermission MONITOR_LOCKS = unnamed(Action.MONITOR, ResourceType.LOCK);
+    static final AdminPermission INSPECT_LOCKS = unnamed(Action.INSPECT, ResourceType.LOCK);
 
     /// Also covers sessions, counters, ids, barriers, groups and filters.
     static final AdminPermission USE_LOCKS = unnamed(Action.WRITE, ResourceType.LOCK);

@@ -37,13 +37,13 @@ final class CoordinationSessionCalls {
                 factory.route(
                         HttpMethod.GET,
                         "sessions",
-                        CoordinationPermissions.MONITOR_ZNODES,
+                        CoordinationPermissions.INSPECT_ZNODES,
                         ResponseType.pageOf(ClientSessionJson.class),
                         this::list),
                 factory.route(
                         HttpMethod.GET,
                         "sessions/{session}",
-                        CoordinationPermissions.MONITOR_ZNODES,
+                        CoordinationPermissions.INSPECT_ZNODES,
                         ResponseType.of(ClientSessionDetailsJson.class),
                         this::show));
     }

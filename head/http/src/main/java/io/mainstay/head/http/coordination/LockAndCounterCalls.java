@@ -60,7 +60,7 @@ final class LockAndCounterCalls {
                 factory.route(
                         HttpMethod.GET,
                         "locks",
-                        CoordinationPermissions.MONITOR_LOCKS,
+                        CoordinationPermissions.INSPECT_LOCKS,
                         ResponseType.pageOf(LockJson.class),
                         this::list),
                 factory.route(
@@ -84,7 +84,7 @@ final class LockAndCounterCalls {
                 factory.route(
                         HttpMethod.GET,
                         "counters",
-                        CoordinationPermissions.MONITOR_LOCKS,
+                        CoordinationPermissions.INSPECT_LOCKS,
                         ResponseType.pageOf(CounterJson.class),
                         this::listCounters),
                 factory.route(

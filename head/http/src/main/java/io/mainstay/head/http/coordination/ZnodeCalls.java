@@ -53,7 +53,7 @@ final class ZnodeCalls {
                 factory.route(
                         HttpMethod.GET,
                         "znodes",
-                        CoordinationPermissions.MONITOR_ZNODES,
+                        CoordinationPermissions.INSPECT_ZNODES,
                         ResponseType.of(ZnodeJson.class),
                         this::show),
                 factory.route(

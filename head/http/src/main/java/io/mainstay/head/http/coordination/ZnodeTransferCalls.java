@@ -47,7 +47,7 @@ final class ZnodeTransferCalls {
                 factory.route(
                         HttpMethod.POST,
                         "znodes/export",
-                        CoordinationPermissions.MONITOR_ZNODES,
+                        CoordinationPermissions.INSPECT_ZNODES,
                         ResponseType.of(ExportedZnodesJson.class),
                         this::export));
     }

@@ -49,6 +49,11 @@ final class ZooKeeperAdminServerCalls {
     /// Runs a command. Results and errors use ZooKeeper's format.
     private void execute(AdminRequest request) throws BadRequestException {
         String name = request.pathParam(0);
+        // The other commands show paths, in which applications store data too.
+        if (!AdminRoute.isZooKeeperProbe(List.of("commands", name))
+                && !CoordinationPermissions.INSPECT_ZNODES.authorize(request)) {
+            return;
+        }
         ZooKeeperAdminCommands service = commands.get();
         Map<String, @Nullable Object> response =
                 service == null ? null : service.execute(name, request.namespace());

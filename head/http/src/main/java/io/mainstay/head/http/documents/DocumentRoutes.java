@@ -37,7 +37,7 @@ public final class DocumentRoutes {
     }
 
     private List<AdminRoute> routes(AdminContext context) {
-        AdminPermission monitor = permission(Action.MONITOR);
+        AdminPermission monitor = permission(Action.INSPECT);
         AdminPermission read = permission(Action.READ_SECRET);
         AdminPermission operate = permission(Action.OPERATE);
         ResponseType changed = ResponseType.of(ChangedDocumentJson.class);

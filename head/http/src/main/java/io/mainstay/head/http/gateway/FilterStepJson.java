@@ -13,8 +13,8 @@ record FilterStepJson(String filter, List<String> changes, List<String> onAnswer
     static FilterStepJson of(RouteExplanation.FilterStep step, RouteRedactor redactor) {
 
         return new FilterStepJson(
-                redactor.redactFilter(step.filter()),
+                redactor.redactClause(step.filter()),
                 redactor.redactChanges(step.requestChanges()),
-                step.responseChanges());
+                redactor.redactChanges(step.responseChanges()));
     }
 }

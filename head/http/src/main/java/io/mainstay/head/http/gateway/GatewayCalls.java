@@ -81,13 +81,13 @@ final class GatewayCalls {
                 route(
                         HttpMethod.GET,
                         ROUTES,
-                        RouteScope.permission(Action.MONITOR),
+                        RouteScope.permission(Action.INSPECT),
                         ResponseType.of(RouteListJson.class),
                         (request, _) -> lists.list(request)),
                 route(
                         HttpMethod.GET,
                         ROUTE,
-                        RouteScope.permission(Action.MONITOR),
+                        RouteScope.permission(Action.INSPECT),
                         ResponseType.of(RouteDetailsJson.class),
                         (request, _) -> lists.show(request)),
                 route(
@@ -117,25 +117,25 @@ final class GatewayCalls {
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/explain",
-                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
+                        AdminPermission.global(Action.INSPECT, ResourceType.ROUTE),
                         ResponseType.of(RouteExplanationJson.class),
                         this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
-                        RouteScope.permission(Action.MONITOR),
+                        RouteScope.permission(Action.INSPECT),
                         ResponseType.of(CallPolicyJson.class),
                         GatewayCalls::showCallPolicy),
                 route(
                         HttpMethod.GET,
                         VERSIONS,
-                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
+                        AdminPermission.global(Action.INSPECT, ResourceType.ROUTE),
                         ResponseType.pageOf(RouteVersionJson.class),
                         RouteVersionCalls::listVersions),
                 route(
                         HttpMethod.GET,
                         VERSIONS + "/{revision}/diff",
-                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
+                        AdminPermission.global(Action.INSPECT, ResourceType.ROUTE),
                         ResponseType.pageOf(RouteDiffJson.class),
                         RouteVersionCalls::diff),
                 route(
@@ -304,6 +304,7 @@ final class GatewayCalls {
             RouteNamespaceGuard.checkRoutes(scope, current, routes);
             next = scope.replaceRoutes(current, routes);
         }
+        AnonymousScriptGuard.check(request, current, next);
         RouteNamespaceGuard.checkQuotas(request.access(), current, next);
         return next;
     }
@@ -376,7 +377,7 @@ final class GatewayCalls {
                     Route matched = explanation.route();
                     if (matched == null
                             || request.authorize(
-                                    Action.MONITOR,
+                                    Action.INSPECT,
                                     new Resource(
                                             ResourceType.ROUTE,
                                             RouteNamespaces.of(matched.definition()),

@@ -9,13 +9,17 @@ import java.util.List;
 /// @param missing the first predicate that does not match
 record NearMatchJson(String route, String missing, List<PredicateResultJson> predicates) {
 
-    static NearMatchJson of(RouteExplanation.NearMatch near) {
+    static NearMatchJson of(RouteExplanation.NearMatch near, RouteRedactor redactor) {
 
         return new NearMatchJson(
                 near.routeId(),
-                near.firstMismatch(),
+                redactor.redactClause(near.firstMismatch()),
                 near.checks().stream()
-                        .map(check -> new PredicateResultJson(check.predicate(), check.matches()))
+                        .map(
+                                check ->
+                                        new PredicateResultJson(
+                                                redactor.redactClause(check.predicate()),
+                                                check.matches()))
                         .toList());
     }
 }

@@ -13,14 +13,10 @@ import java.util.Map;
 ///     rejected, so that a client cannot write the masks back by accident
 record RouteClauseJson(String name, Map<String, String> args, @Nullable Boolean redacted) {
 
-    static RouteClauseJson ofPredicate(Clause predicate) {
-        return new RouteClauseJson(predicate.name(), predicate.args(), null);
-    }
-
-    static RouteClauseJson ofFilter(Clause filter, RouteRedactor redactor) {
+    static RouteClauseJson of(Clause clause, RouteRedactor redactor) {
         return new RouteClauseJson(
-                filter.name(),
-                redactor.redactArguments(filter).args(),
-                redactor.redacts(filter) ? Boolean.TRUE : null);
+                clause.name(),
+                redactor.redactArguments(clause).args(),
+                redactor.redacts(clause) ? Boolean.TRUE : null);
     }
 }

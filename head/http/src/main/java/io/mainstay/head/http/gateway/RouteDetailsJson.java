@@ -30,11 +30,13 @@ record RouteDetailsJson(
 
         return new RouteDetailsJson(
                 RouteSummaryJson.of(traffic, redactor),
-                route.definition().predicates().stream().map(RouteClauseJson::ofPredicate).toList(),
-                route.definition().filters().stream()
-                        .map(filter -> RouteClauseJson.ofFilter(filter, redactor))
+                route.definition().predicates().stream()
+                        .map(predicate -> RouteClauseJson.of(predicate, redactor))
                         .toList(),
-                route.definition().metadata(),
+                route.definition().filters().stream()
+                        .map(filter -> RouteClauseJson.of(filter, redactor))
+                        .toList(),
+                redactor.redactMetadata(route.definition().metadata()),
                 route.connectTimeoutMs(),
                 route.responseTimeoutMs(),
                 route.worstCase().ms(),

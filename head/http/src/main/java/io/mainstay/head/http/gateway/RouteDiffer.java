@@ -74,18 +74,24 @@ record RouteDiffer(RouteScope scope) {
 
     private List<String> filterLines(List<Clause> filters) {
         RouteRedactor redactor = RouteRedactor.of(scope.principal());
-        return filters.stream().map(filter -> "filter: " + redactor.redactFilter(filter)).toList();
+        return filters.stream().map(filter -> "filter: " + redactor.redactClause(filter)).toList();
     }
 
     private List<String> lines(@Nullable RouteDefinition route) {
         if (route == null) {
             return List.of();
         }
+        RouteRedactor redactor = RouteRedactor.of(scope.principal());
         List<String> lines =
-                new ArrayList<>(List.of("uri: " + route.uri(), "order: " + route.order()));
-        route.predicates().forEach(predicate -> lines.add("predicate: " + predicate.text()));
+                new ArrayList<>(
+                        List.of(
+                                "uri: " + redactor.redactUrl(route.uri()),
+                                "order: " + route.order()));
+        route.predicates()
+                .forEach(predicate -> lines.add("predicate: " + redactor.redactClause(predicate)));
         lines.addAll(filterLines(route.filters()));
-        route.metadata().forEach((key, value) -> lines.add("metadata." + key + ": " + value));
+        redactor.redactMetadata(route.metadata())
+                .forEach((key, value) -> lines.add("metadata." + key + ": " + value));
         return lines;
     }
 }

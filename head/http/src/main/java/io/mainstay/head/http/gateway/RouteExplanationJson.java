@@ -31,17 +31,17 @@ record RouteExplanationJson(
         return new RouteExplanationJson(
                 route == null ? "" : route.id(),
                 explanation.directStatus(),
-                redactor.redactQuery(explanation.target()),
+                redactor.redactUrl(explanation.target()),
                 route == null ? 0 : route.worstCase().ms(),
                 route == null ? List.of() : route.worstCase().parts(),
-                explanation.predicates(),
+                explanation.predicates().stream().map(redactor::redactClause).toList(),
                 explanation.variables(),
                 explanation.steps().stream()
                         .map(step -> FilterStepJson.of(step, redactor))
                         .toList(),
                 explanation.nearMatches().stream()
                         .filter(near -> visible.contains(near.routeId()))
-                        .map(NearMatchJson::of)
+                        .map(near -> NearMatchJson.of(near, redactor))
                         .toList());
     }
 }

@@ -24,8 +24,11 @@ record RouteListCalls(Supplier<GatewayStats> stats) {
                         String.join(
                                 " ",
                                 each.route().id(),
-                                each.route().definition().uri(),
-                                each.route().definition().predicates().toString()),
+                                redactor.redactUrl(each.route().definition().uri()),
+                                each.route().definition().predicates().stream()
+                                        .map(redactor::redactClause)
+                                        .toList()
+                                        .toString()),
                 Map.of(
                         "id",
                         Comparator.comparing(each -> each.route().id()),

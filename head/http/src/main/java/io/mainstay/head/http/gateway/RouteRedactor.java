@@ -1,91 +1,132 @@
 package io.mainstay.head.http.gateway;
 
-import io.mainstay.access.api.Action;
-import io.mainstay.access.api.Authorizer;
+import static io.mainstay.access.api.SecretRedactor.MASK;
+
 import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.Resource;
-import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.gateway.script.GatewayScript;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Redacts the values that gateway filters add to upstream requests, such as API keys. Users who
-/// can only read routes see just the header and parameter names, and nothing of a script.
+/// Redacts the parts of routes that may hold secrets, such as API keys, for users who can only read routes.
+///
+/// It lists what is shown, so the arguments of a new predicate or filter are masked until it is added here.
 enum RouteRedactor {
     /// Redacts nothing.
-    NONE,
-    VALUES;
+    NONE(SecretRedactor.NONE),
+    VALUES(SecretRedactor.SECRETS);
 
-    private static final Set<String> SENSITIVE_FILTERS =
-            Set.of(
-                    "AddRequestHeader",
-                    "AddRequestHeadersIfNotPresent",
-                    "AddRequestParameter",
-                    "RewriteRequestHeader",
-                    "RewriteRequestParameter",
-                    "SetRequestBodyField",
-                    "SetRequestHeader");
+    /// The predicates and filters whose arguments are only names, paths, addresses and limits.
+    private static final Set<String> SHOWN =
+            words(
+                    """
+                    After Before Between Host Method Path RemoteAddr Version Weight XForwardedRemoteAddr
+                    Bulkhead CacheRequestBody CircuitBreaker Compress DedupeResponseHeader FallbackHeaders
+                    Hedge IdempotencyKey LocalResponseCache MapRequestHeader Pace PrefixPath Quota
+                    RemoveJsonAttributesResponseBody RemoveRequestBodyField RemoveRequestHeader
+                    RemoveRequestParameter RemoveResponseBodyField RemoveResponseHeader RequestHeaderSize
+                    RequestHeaderToRequestUri RequestRateLimiter RequestSize RequireClient RequireRole
+                    RequireScope Retry RewriteLocationResponseHeader RewritePath SecureHeaders
+                    SelectInstances SetPath SetRequestHostHeader SetStatus Share StaticFiles StripPrefix
+                    """);
 
-    private static final String MASK = "***";
+    /// Those whose first argument names a header, a cookie, a parameter or a field.
+    private static final Set<String> NAME_SHOWN =
+            words(
+                    """
+                    Cookie Header Query AddRequestHeader AddRequestParameter AddResponseHeader RequireClaim
+                    RewriteRequestHeader RewriteRequestParameter RewriteResponseHeader SetRequestBodyField
+                    SetRequestHeader SetResponseBodyField SetResponseHeader
+                    """);
+
+    private static final Set<String> NAME_KEYS = words("name header param");
+
+    /// The metadata that the gateway uses, by the first part of its key.
+    private static final Set<String> SHOWN_METADATA =
+            words(
+                    """
+                    balance client-certificate connect-ahead connect-timeout cors instances list-of-servers
+                    namespace rank require-token response-timeout retry-budget slow-start total-timeout
+                    zone-first
+                    """);
+
     private static final Pattern HEADER = Pattern.compile("^([+-] [^ :]+: ).*", Pattern.DOTALL);
     private static final Pattern QUERY = Pattern.compile("\\?.*", Pattern.DOTALL);
 
+    private final SecretRedactor secrets;
+
+    RouteRedactor(SecretRedactor secrets) {
+        this.secrets = secrets;
+    }
+
+    private static Set<String> words(String text) {
+        return Set.of(text.strip().split("\\s+"));
+    }
+
     static RouteRedactor of(Principal principal) {
-        return Authorizer.isAllowed(
-                        principal, Action.OPERATE, Resource.global(ResourceType.ROUTE, ""))
-                ? NONE
-                : VALUES;
+        return SecretRedactor.of(principal) == SecretRedactor.NONE ? NONE : VALUES;
     }
 
-    /// Formats a filter, with sensitive values redacted.
-    String redactFilter(Clause filter) {
-        return redactArguments(filter).text();
+    /// Formats a predicate or filter, with sensitive values redacted.
+    String redactClause(Clause clause) {
+        return redactArguments(clause).text();
     }
 
-    boolean redacts(Clause filter) {
-        return this != NONE
-                && (SENSITIVE_FILTERS.contains(filter.name()) || GatewayScript.isScript(filter));
+    /// Redacts a predicate or filter that is already formatted.
+    String redactClause(String text) {
+        Clause clause = Clause.of(text);
+        return redacts(clause) ? redactClause(clause) : text;
     }
 
-    /// Returns a filter with sensitive values redacted.
-    Clause redactArguments(Clause filter) {
-        if (!redacts(filter)) {
-            return filter;
+    boolean redacts(Clause clause) {
+        return this != NONE && !clause.args().isEmpty() && !SHOWN.contains(clause.name());
+    }
+
+    Clause redactArguments(Clause clause) {
+        if (!redacts(clause)) {
+            return clause;
         }
         LinkedHashMap<String, String> args = new LinkedHashMap<>();
-        filter.args()
+        clause.args()
                 .forEach(
                         (key, value) -> {
                             boolean isName =
                                     Clause.isPositional(key)
                                             ? args.isEmpty() && value.indexOf(':') < 0
-                                            : key.equalsIgnoreCase("name");
-                            args.put(key, isName && !GatewayScript.isScript(filter) ? value : MASK);
+                                            : NAME_KEYS.contains(key);
+                            args.put(
+                                    key,
+                                    isName && NAME_SHOWN.contains(clause.name()) ? value : MASK);
                         });
-        return new Clause(filter.name(), args);
+        return new Clause(clause.name(), args);
     }
 
-    /// Redacts a filter that is already formatted.
-    String redactFilter(String text) {
-        return this == NONE ? text : redactFilter(Clause.of(text));
+    Map<String, String> redactMetadata(Map<String, String> metadata) {
+        Map<String, String> shown = new TreeMap<>(metadata);
+        shown.replaceAll(
+                (key, value) ->
+                        SHOWN_METADATA.contains(key.split("[.\\[]", -1)[0])
+                                ? value
+                                : secrets.value(value));
+        return shown;
     }
 
-    /// Redacts a filter's changes to a request, given as lines that start with `+` or `-`.
+    String redactUrl(String url) {
+        return secrets.url(url);
+    }
+
+    /// Redacts a filter's changes to a request or response, given as lines that start with `+` or `-`.
     List<String> redactChanges(List<String> lines) {
         return this == NONE
                 ? lines
                 : lines.stream()
                         .map(line -> HEADER.matcher(line).replaceFirst("$1" + MASK))
-                        .map(this::redactQuery)
+                        .map(line -> QUERY.matcher(line).replaceFirst("?" + MASK))
                         .toList();
-    }
-
-    /// Redacts the query of a URL or request line, because a filter may have added it.
-    String redactQuery(String text) {
-        return this == NONE ? text : QUERY.matcher(text).replaceFirst("?" + MASK);
     }
 }

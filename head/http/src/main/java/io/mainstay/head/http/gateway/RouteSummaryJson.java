@@ -3,7 +3,6 @@ package io.mainstay.head.http.gateway;
 import io.mainstay.gateway.api.BreakerState;
 import io.mainstay.gateway.api.GatewayStats.RouteTraffic;
 import io.mainstay.gateway.api.RouteStats;
-import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.RouteNamespaces;
 
@@ -38,10 +37,10 @@ record RouteSummaryJson(
         return new RouteSummaryJson(
                 route.id(),
                 RouteNamespaces.of(route.definition()),
-                route.definition().uri(),
+                redactor.redactUrl(route.definition().uri()),
                 route.definition().order(),
-                route.definition().predicates().stream().map(Clause::text).toList(),
-                route.definition().filters().stream().map(redactor::redactFilter).toList(),
+                route.definition().predicates().stream().map(redactor::redactClause).toList(),
+                route.definition().filters().stream().map(redactor::redactClause).toList(),
                 stats.requests(),
                 stats.inFlight(),
                 stats.statuses().get(4),

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
@@ -68,7 +69,8 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
                 || (authorizeByPermissions(change)
                         && VhostPermissionGuard.authorizeTopic(
                                 request,
-                                new TopicStreamGuard(view, request.principal()::canAccess)
+                                new TopicStreamGuard(
+                                                view, Authorizer.topicWriter(request.principal()))
                                         .findForChange(change)));
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.messaging;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminRequest;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.List;
 
-/// Lets a bound operator read through the admin API only the messages that it could read over
+/// Lets an operator read through the admin API only the messages that it could read over
 /// AMQP. Each method responds with 403 and returns false if it may not.
 final class VhostPermissionGuard {
 
@@ -59,7 +60,8 @@ final class VhostPermissionGuard {
     static boolean authorizeTargets(
             AdminRequest request, Messaging messaging, Collection<QueueView> queues) {
         TopicStreamGuard guard =
-                new TopicStreamGuard(messaging.topology().view(), request.principal()::canAccess);
+                new TopicStreamGuard(
+                        messaging.topology().view(), Authorizer.topicWriter(request.principal()));
         return queues.stream()
                 .allMatch(queue -> authorizeTopic(request, guard.findForTarget(queue)));
     }
@@ -67,7 +69,7 @@ final class VhostPermissionGuard {
     static boolean authorizeTopic(AdminRequest request, TopicStreamGuard.@Nullable Topic topic) {
         return topic == null
                 || request.authorize(
-                        Action.MESSAGE,
+                        Action.WRITE,
                         new Resource(ResourceType.TOPIC, topic.namespace(), topic.name()));
     }
 
@@ -77,7 +79,7 @@ final class VhostPermissionGuard {
             AdminRequest request, Messaging messaging, VhostView vhost, String source, String key) {
         String user = request.principal().name();
         TopologyView view = messaging.topology().view();
-        if (!request.isSubjectToAcls()) {
+        if (Authorizer.isClusterOperator(request.principal())) {
             return true;
         }
         ExchangeView exchange = vhost.exchange(source);

@@ -64,13 +64,13 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services",
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ResponseType.pageOf(ServiceJson.class),
                         reading(_ -> ReadScope.DIRECTORY, this::listServices)),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ResponseType.pageOf(InstanceJson.class),
                         reading(
                                 request ->
@@ -81,7 +81,7 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/events",
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ResponseType.OTHER,
                         reading(
                                 request -> ReadScope.ofNamespace(request.registryNamespace()),
@@ -95,13 +95,13 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.PUT,
                         ROOT + "/protection",
-                        AdminPermission.OPERATE_CLUSTER,
+                        AdminPermission.acrossNamespaces(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::setProtection),
                 new AdminRoute(
                         HttpMethod.GET,
                         INSTANCE,
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ResponseType.of(InstanceDetailsJson.class),
                         reading(request -> ReadScope.of(key(request)), this::show)),
                 new AdminRoute(

@@ -36,7 +36,7 @@ public final class RegistryRoutes {
     /// Returns whether the principal may see the services of a namespace.
     static boolean isVisible(Principal principal, String namespace) {
         return Authorizer.isAllowed(
-                principal, Action.MONITOR, new Resource(ResourceType.SERVICE, namespace, ""));
+                principal, Action.INSPECT, new Resource(ResourceType.SERVICE, namespace, ""));
     }
 
     /// Re-checks whether a principal that was authorized earlier can still read the namespace.

@@ -32,7 +32,7 @@ final class SubscriberCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/registry/subscribers",
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ResponseType.of(SubscribersJson.class),
                         this::list));
     }

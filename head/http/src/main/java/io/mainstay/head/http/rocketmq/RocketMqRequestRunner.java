@@ -1,7 +1,5 @@
 package io.mainstay.head.http.rocketmq;
 
-import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.Role;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
@@ -26,14 +24,12 @@ record RocketMqRequestRunner(AdminContext context) {
             request.respondError(503, "rocketmq", "RocketMQ is not available on this node", "");
             return;
         }
-        // On the admin API, ACLs do not restrict the operators of the whole cluster.
-        Principal caller =
-                request.isSubjectToAcls()
-                        ? request.principal()
-                        : new Principal(request.principal().name(), Role.ADMIN);
+
         try {
             BrokerSession session =
-                    broker.session(caller.withHome(request.namespace()), request.clientHost());
+                    broker.session(
+                            request.principal().withHome(request.namespace()),
+                            request.clientHost());
             CompletableFuture<Runnable> response =
                     context.get(BrokerAdmin.class)
                             .run(session, work)

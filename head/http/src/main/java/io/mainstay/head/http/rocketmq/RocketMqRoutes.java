@@ -89,7 +89,7 @@ public final class RocketMqRoutes {
 
     private static AdminRoute monitoring(
             String path, ResponseType response, AdminRoute.RouteHandler handler) {
-        return route(HttpMethod.GET, path, Action.MONITOR, response, handler);
+        return route(HttpMethod.GET, path, Action.INSPECT, response, handler);
     }
 
     private static AdminRoute operating(

@@ -176,7 +176,7 @@ public record AdminRequest(
 
     /// Returns whether Kafka ACLs, znode ACLs and permissions in virtual hosts apply to the caller.
     public boolean isSubjectToAcls() {
-        return !Authorizer.isClusterOperator(principal);
+        return !Authorizer.isAllowed(principal, Action.BYPASS_ACLS, Resource.CLUSTER);
     }
 
     /// Responds with 403 to a request that the role allows but an ACL or a permission in a virtual
@@ -189,7 +189,7 @@ public record AdminRequest(
                 403,
                 "acl",
                 "user '%s' has no permission to %s".formatted(principal.displayName(), operation),
-                "an ADMIN, or an OPERATOR that is not bound to namespaces");
+                "an ADMIN, or a user that has the permission");
     }
 
     /// Returns whether the client sent `If-None-Match: *`, to create a resource but never update

@@ -2,6 +2,8 @@ package io.mainstay.head.http.router;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.common.Check;
 import io.mainstay.head.base.HeadFactory;
@@ -13,6 +15,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Reports which of the node's ports require credentials. Thread-safe.
 public final class PortAccess {
@@ -21,6 +26,7 @@ public final class PortAccess {
     public static final String MESSAGING = "messaging";
 
     private static final String USERS = "users";
+    private static final String USERS_AND_NETWORKS = "users and open networks";
     private static final String ANY_LOCAL_CLIENT = "everybody on this machine";
 
     private final AccessControl access;
@@ -58,7 +64,19 @@ public final class PortAccess {
         for (String head : listeningHeadsClosedByUsers()) {
             accessByPort.put(head, users ? USERS : ANY_LOCAL_CLIENT);
         }
+        for (String port : networkProtocols().values()) {
+            accessByPort.replace(port, USERS, USERS_AND_NETWORKS);
+        }
         return accessByPort;
+    }
+
+    /// Like [#openProtocols], for those that have network rules.
+    public Map<String, String> networkProtocols() {
+        Set<ClientProtocol> ruled =
+                access.networkRules().stream()
+                        .map(NetworkRule::protocol)
+                        .collect(Collectors.toSet());
+        return protocolsOf(head -> ruled.contains(ClientProtocol.ofListener(head.name())));
     }
 
     /// Returns the protocols that require credentials once the first user exists.
@@ -78,9 +96,13 @@ public final class PortAccess {
     /// Returns the protocols whose clients need no credentials now, although they can be required. Each
     /// maps to its port's name in [#describe].
     public Map<String, String> openProtocols() {
+        return protocolsOf(this::isOpen);
+    }
+
+    private Map<String, String> protocolsOf(Predicate<HeadFactory> isIncluded) {
         Map<String, String> portByProtocol = new HashMap<>();
         for (HeadFactory head : heads.all()) {
-            if (isOpen(head)) {
+            if (isIncluded.test(head)) {
                 String port = head.login() == HeadLogin.MESSAGING ? MESSAGING : head.name();
                 head.protocols().forEach(protocol -> portByProtocol.put(protocol, port));
             }

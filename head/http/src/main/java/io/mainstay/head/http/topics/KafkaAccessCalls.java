@@ -12,6 +12,7 @@ import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.topics.api.AclPattern;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.namespace.TopicNamespace;
@@ -42,6 +43,13 @@ final class KafkaAccessCalls {
                         namespaces,
                         KafkaAccessCalls::listAcls),
                 route(HttpMethod.POST, ACLS, empty, namespaces, KafkaAccessCalls::changeAcls),
+                route(
+                        HttpMethod.GET,
+                        ACLS + "/closed",
+                        ResponseType.pageOf(AclPatternJson.class),
+                        namespaces,
+                        KafkaAccessCalls::listClosed),
+                route(HttpMethod.POST, ACLS + "/open", empty, namespaces, KafkaAccessCalls::open),
                 route(
                         HttpMethod.GET,
                         QUOTAS,
@@ -96,6 +104,36 @@ final class KafkaAccessCalls {
                                             TopicRouteFactory.inNamespace(namespace.name())),
                             namespace.acls().change(added, removed));
                 });
+    }
+
+    private static void listClosed(AdminRequest request, TopicNamespace namespace)
+            throws BadRequestException {
+        String topic = request.query("topic", "");
+        List<AclPatternJson> closed =
+                namespace.acls().current().closed().stream()
+                        .map(AclPattern::toPlaceholder)
+                        .filter(
+                                acl ->
+                                        topic.isEmpty()
+                                                || acl.matchesResource(KafkaAcl.TOPIC, topic))
+                        .map(KafkaAclJson::of)
+                        .map(acl -> new AclPatternJson(acl.resource(), acl.pattern(), acl.name()))
+                        .toList();
+        ListPager.of(AclPatternJson.class, AclPatternJson::name).respond(request, closed);
+    }
+
+    private static void open(AdminRequest request, TopicNamespace namespace) {
+        request.readBody(
+                TopicRouteFactory.BODY_BYTES,
+                AclPatternJson.class,
+                body ->
+                        respond(
+                                request,
+                                "opening %s%s"
+                                        .formatted(
+                                                body,
+                                                TopicRouteFactory.inNamespace(namespace.name())),
+                                namespace.acls().open(List.of(body.toPattern()))));
     }
 
     private static List<KafkaAcl> parseAcls(JsonRequestBody body, String name)

@@ -40,7 +40,7 @@ public final class TrafficRoutes {
                 route(
                         context,
                         "map",
-                        AdminPermission.onService(Action.MONITOR),
+                        AdminPermission.onService(Action.INSPECT),
                         ServiceMapJson.class,
                         new ServiceMapCalls(context)::show));
     }

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
 
@@ -19,17 +20,18 @@ record BranchCallJson(
         @Nullable Long endedMs,
         String problem) {
 
-    static BranchCallJson of(String branch, BranchOperation op, BranchLeg leg) {
+    static BranchCallJson of(
+            String branch, BranchOperation op, BranchLeg leg, SecretRedactor redactor) {
         boolean paused = leg.state() == BranchLeg.State.PAUSED;
         return new BranchCallJson(
                 branch,
                 TransactionCalls.lowerCaseName(op),
-                leg.target(),
+                redactor.url(leg.target()),
                 TransactionCalls.lowerCaseName(leg.state()),
                 leg.attempts(),
                 leg.firstAttemptMs() > 0 ? leg.firstAttemptMs() : null,
                 leg.atMs() > 0 && paused ? leg.atMs() : null,
                 leg.atMs() > 0 && !paused ? leg.atMs() : null,
-                leg.problem());
+                redactor.error(leg.problem()));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.CallHistory;
 
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,9 @@ import java.util.List;
 /// @param payloads absent if the caller may not read them
 record CallHistoryJson(@Nullable List<BranchPayloadJson> payloads, List<CallAttemptJson> attempts) {
 
-    static CallHistoryJson of(CallHistory history, boolean withPayloads) {
+    static CallHistoryJson of(CallHistory history, SecretRedactor redactor) {
         return new CallHistoryJson(
-                withPayloads
+                redactor == SecretRedactor.NONE
                         ? history.branches().stream().map(BranchPayloadJson::of).toList()
                         : null,
                 history.attempts().stream()
@@ -24,7 +25,7 @@ record CallHistoryJson(@Nullable List<BranchPayloadJson> payloads, List<CallAtte
                                                 each.operation(),
                                                 each.number(),
                                                 each.atMs(),
-                                                each.problem()))
+                                                redactor.error(each.problem())))
                         .toList());
     }
 }

@@ -1,8 +1,10 @@
 package io.mainstay.head.http.transactions;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminAuditLog;
@@ -44,13 +46,13 @@ record JobCalls(
                 route(
                         HttpMethod.GET,
                         "",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.JOB),
+                        AdminPermission.inRequestedNamespace(Action.INSPECT, ResourceType.JOB),
                         ResponseType.pageOf(JobJson.class),
                         JobCalls::list),
                 route(
                         HttpMethod.GET,
                         "/{job}",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.JOB),
+                        AdminPermission.inRequestedNamespace(Action.INSPECT, ResourceType.JOB),
                         ResponseType.of(JobJson.class),
                         JobCalls::show),
                 route(
@@ -88,11 +90,16 @@ record JobCalls(
     }
 
     private static void list(JobScheduler service, AdminRequest request) {
+        SecretRedactor redactor = SecretRedactor.of(request.principal());
         request.whenDone(
                 service.all(),
                 jobs ->
                         ListPager.of(JobJson.class, JobJson::name)
-                                .respond(request, jobs.stream().map(JobJson::of).toList()));
+                                .respond(
+                                        request,
+                                        jobs.stream()
+                                                .map(job -> JobJson.of(job, redactor))
+                                                .toList()));
     }
 
     private static void show(JobScheduler service, AdminRequest request) {
@@ -102,8 +109,13 @@ record JobCalls(
                 jobs -> {
                     for (ScheduledJob job : jobs) {
                         if (job.name().equals(name)) {
-                            request.setVersion(job.version());
-                            request.respond(200, JobJson.of(job));
+                            SecretRedactor redactor = SecretRedactor.of(request.principal());
+                            // The version is a hash, against which guesses of a secret could be
+                            // tested.
+                            if (redactor == SecretRedactor.NONE) {
+                                request.setVersion(job.version());
+                            }
+                            request.respond(200, JobJson.of(job, redactor));
                             return;
                         }
                     }
@@ -147,7 +159,7 @@ record JobCalls(
     private boolean authorizeQueueTarget(AdminRequest request, String target)
             throws BadRequestException {
         if (messaging == null
-                || !request.isSubjectToAcls()
+                || Authorizer.isClusterOperator(request.principal())
                 || !QueueAddress.isQueueAddress(target)) {
             return true;
         }
@@ -158,7 +170,8 @@ record JobCalls(
             throw new BadRequestException("target", String.valueOf(invalid.getMessage()), "");
         }
         Principal user = request.principal();
-        if (address.isWritableBy(user.name(), user::canAccess, messaging.topology().view())) {
+        if (address.isWritableBy(
+                user.name(), Authorizer.topicWriter(user), messaging.topology().view())) {
             return true;
         }
         request.denyByAcl("publish to " + address.describe());

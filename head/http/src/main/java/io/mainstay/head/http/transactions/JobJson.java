@@ -2,6 +2,7 @@ package io.mainstay.head.http.transactions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.ScheduledJob;
 
 import org.jspecify.annotations.Nullable;
@@ -22,14 +23,14 @@ record JobJson(
         @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String last,
         String lastTransaction) {
 
-    static JobJson of(ScheduledJob job) {
+    static JobJson of(ScheduledJob job, SecretRedactor redactor) {
 
         return new JobJson(
                 job.name(),
                 job.schedule(),
                 job.zone(),
-                job.target(),
-                job.payload(),
+                redactor.url(job.target()),
+                redactor.value(job.payload()),
                 job.nextMs() == ScheduledJob.NEVER
                         ? null
                         : Instant.ofEpochMilli(job.nextMs()).toString(),

@@ -1,9 +1,8 @@
 package io.mainstay.head.http.transactions;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.access.api.Authorizer;
-import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -28,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
 final class TransactionCalls {
@@ -56,28 +57,28 @@ final class TransactionCalls {
                         "/api/v1/transaction-differences",
                         "",
                         AdminPermission.inRequestedNamespace(
-                                Action.MONITOR, ResourceType.TRANSACTION),
+                                Action.INSPECT, ResourceType.TRANSACTION),
                         ResponseType.pageOf(DiscrepancyJson.class),
                         TransactionCalls::listDiscrepancies),
                 route(
                         HttpMethod.GET,
                         "",
                         AdminPermission.inRequestedNamespace(
-                                Action.MONITOR, ResourceType.TRANSACTION),
+                                Action.INSPECT, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionsJson.class),
                         this::list),
                 route(
                         HttpMethod.GET,
                         "/{gid}",
                         AdminPermission.inRequestedNamespace(
-                                Action.MONITOR, ResourceType.TRANSACTION),
+                                Action.INSPECT, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionJson.class),
                         this::show),
                 route(
                         HttpMethod.GET,
                         "/{gid}/history",
                         AdminPermission.inRequestedNamespace(
-                                Action.MONITOR, ResourceType.TRANSACTION),
+                                Action.INSPECT, ResourceType.TRANSACTION),
                         ResponseType.of(CallHistoryJson.class),
                         TransactionCalls::showHistory),
                 operationRoute(OperatorAction.RETRY),
@@ -142,9 +143,44 @@ final class TransactionCalls {
             filter = filter.withState(state.state);
         }
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        Position after = parseCursor(request.query("after", ""));
         request.whenDone(
-                service.list(filter, parseCursor(request.query("after", "")), limit),
+                filter.search().isEmpty()
+                                || SecretRedactor.of(request.principal()) == SecretRedactor.NONE
+                        ? service.list(filter, after, limit)
+                        : searchRedacted(service, filter, after, limit),
                 found -> respondWithPage(request, found, limit));
+    }
+
+    /// Omits the transactions that match only in a masked part, which a search would reveal letter by letter.
+    private static CompletableFuture<List<GlobalTransaction>> searchRedacted(
+            GlobalTransactionCoordinator service,
+            TransactionFilter filter,
+            Position after,
+            int limit) {
+        return service.list(filter, after, MAX_LIMIT)
+                .thenCompose(
+                        page -> {
+                            List<GlobalTransaction> visible =
+                                    page.stream()
+                                            .filter(
+                                                    each ->
+                                                            filter.matchesSearch(
+                                                                    each,
+                                                                    SecretRedactor.SECRETS::url))
+                                            .limit(limit)
+                                            .toList();
+                            if (visible.size() == limit || page.size() < MAX_LIMIT) {
+                                return CompletableFuture.completedFuture(visible);
+                            }
+                            Position next =
+                                    new Position(page.getLast().createdMs(), page.getLast().gid());
+                            return searchRedacted(service, filter, next, limit - visible.size())
+                                    .thenApply(
+                                            rest ->
+                                                    Stream.concat(visible.stream(), rest.stream())
+                                                            .toList());
+                        });
     }
 
     private static void respondWithPage(
@@ -155,7 +191,15 @@ final class TransactionCalls {
                         : null;
         request.respond(
                 200,
-                new TransactionsJson(found.stream().map(TransactionRowJson::of).toList(), next));
+                new TransactionsJson(
+                        found.stream()
+                                .map(
+                                        each ->
+                                                TransactionRowJson.of(
+                                                        each,
+                                                        SecretRedactor.of(request.principal())))
+                                .toList(),
+                        next));
     }
 
     private static void listDiscrepancies(
@@ -233,20 +277,17 @@ final class TransactionCalls {
         service.read(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
     }
 
-    /// Payloads are application data, so they need the role that may read messages.
-    private static void showHistory(GlobalTransactionCoordinator service, AdminRequest request)
-            throws BadRequestException {
+    private static void showHistory(GlobalTransactionCoordinator service, AdminRequest request) {
         String gid = request.pathParam(0);
-        boolean withPayloads =
-                Authorizer.isAllowed(
-                        request.principal(),
-                        Action.OPERATE,
-                        new Resource(ResourceType.TRANSACTION, request.namespace(), gid));
+
         request.whenDone(
                 service.history(gid),
                 found -> {
                     if (found.isPresent()) {
-                        request.respond(200, CallHistoryJson.of(found.get(), withPayloads));
+                        request.respond(
+                                200,
+                                CallHistoryJson.of(
+                                        found.get(), SecretRedactor.of(request.principal())));
                     } else {
                         respondNotFound(request);
                     }
@@ -303,7 +344,10 @@ final class TransactionCalls {
     private static void respond(AdminRequest request, Result<GlobalTransaction> outcome) {
         switch (outcome) {
             case Result.Applied(var transaction) ->
-                    request.respond(200, TransactionJson.of(transaction));
+                    request.respond(
+                            200,
+                            TransactionJson.of(
+                                    transaction, SecretRedactor.of(request.principal())));
             case Result.Rejected(var reason, String why) -> {
                 switch (reason.kind()) {
                     case NOT_FOUND -> respondNotFound(request);

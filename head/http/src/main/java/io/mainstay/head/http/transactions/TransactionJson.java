@@ -2,6 +2,7 @@ package io.mainstay.head.http.transactions;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -23,16 +24,16 @@ record TransactionJson(
         List<BranchCallJson> calls,
         List<OperatorActionJson> acts) {
 
-    static TransactionJson of(GlobalTransaction transaction) {
+    static TransactionJson of(GlobalTransaction transaction, SecretRedactor redactor) {
 
         return new TransactionJson(
-                TransactionRowJson.of(transaction),
-                transaction.reason(),
+                TransactionRowJson.of(transaction, redactor),
+                TransactionRowJson.reasonOf(transaction, redactor),
                 transaction.user(),
                 transaction.note(),
                 transaction.policy().timeoutMs(),
                 transaction.dueMs() == Long.MAX_VALUE ? null : transaction.dueMs(),
-                calls(transaction),
+                calls(transaction, redactor),
                 transaction.auditEntries().stream()
                         .map(
                                 entry ->
@@ -44,21 +45,27 @@ record TransactionJson(
                         .toList());
     }
 
-    private static List<BranchCallJson> calls(GlobalTransaction transaction) {
+    private static List<BranchCallJson> calls(
+            GlobalTransaction transaction, SecretRedactor redactor) {
         List<BranchCallJson> calls = new ArrayList<>();
         boolean usesCheckBack =
                 transaction.mode() == TransactionMode.MESSAGE
                         || transaction.mode() == TransactionMode.WORKFLOW;
         if (usesCheckBack && !transaction.check().target().isEmpty()) {
-            calls.add(BranchCallJson.of("00", BranchOperation.CHECK, transaction.check()));
+            calls.add(
+                    BranchCallJson.of("00", BranchOperation.CHECK, transaction.check(), redactor));
         }
         for (TransactionBranch branch : transaction.branches()) {
             calls.add(
-                    BranchCallJson.of(branch.id(), transaction.mode().forward(), branch.forward()));
+                    BranchCallJson.of(
+                            branch.id(), transaction.mode().forward(), branch.forward(), redactor));
             if (!usesCheckBack) {
                 calls.add(
                         BranchCallJson.of(
-                                branch.id(), transaction.mode().backward(), branch.backward()));
+                                branch.id(),
+                                transaction.mode().backward(),
+                                branch.backward(),
+                                redactor));
             }
         }
         return calls;

@@ -1,7 +1,9 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionStatus;
 
 /// A global transaction, as listed.
 ///
@@ -20,7 +22,7 @@ record TransactionRowJson(
         boolean skipped,
         String problem) {
 
-    static TransactionRowJson of(GlobalTransaction transaction) {
+    static TransactionRowJson of(GlobalTransaction transaction, SecretRedactor redactor) {
 
         return new TransactionRowJson(
                 transaction.gid(),
@@ -33,6 +35,15 @@ record TransactionRowJson(
                 transaction.isParked(),
                 transaction.isStopped(),
                 transaction.hasSkippedCalls(),
-                transaction.hasEnded() ? transaction.reason() : transaction.problem());
+                transaction.hasEnded()
+                        ? reasonOf(transaction, redactor)
+                        : redactor.error(transaction.problem()));
+    }
+
+    /// A workflow that has succeeded stores its result as the reason.
+    static String reasonOf(GlobalTransaction transaction, SecretRedactor redactor) {
+        return transaction.status() == TransactionStatus.SUCCEEDED
+                ? redactor.value(transaction.reason())
+                : redactor.error(transaction.reason());
     }
 }

@@ -2,7 +2,11 @@ package io.mainstay.head.http.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkClient;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Role;
 import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.base.traffic.ConnectionSnapshot;
@@ -24,6 +28,12 @@ class AnonymousClientsTest {
     private final AnonymousClients clients =
             new AnonymousClients(
                     Map.of("http", "http", "kafka", "kafka", "redis", "redis", "mqtt", "messaging"),
+                    Map.of("amqp10", "messaging"),
+                    List.of(
+                            new NetworkRule(
+                                    ClientProtocol.AMQP, "127.0.0.0/8", Role.CLIENT, "default"),
+                            new NetworkRule(
+                                    ClientProtocol.AMQP, "10.0.0.0/8", Role.CLIENT, "default")),
                     Principal.ANONYMOUS);
 
     private void connect(String protocol, String user, String name) {
@@ -51,9 +61,10 @@ class AnonymousClientsTest {
 
         assertThat(list(List.of(), new ProtocolReport("redis", 2, IDLE, IDLE)))
                 .containsExactly(
-                        new AnonymousClientJson("http", "http", "Prometheus", 1),
-                        new AnonymousClientJson("messaging", "mqtt", "guest", 1),
-                        new AnonymousClientJson("redis", "redis", "127.0.0.1", 1));
+                        new AnonymousClientJson("http", "http", "Prometheus", 1, "http", List.of()),
+                        new AnonymousClientJson("messaging", "mqtt", "guest", 1, "mqtt", List.of()),
+                        new AnonymousClientJson(
+                                "redis", "redis", "127.0.0.1", 1, "redis", List.of()));
     }
 
     @Test
@@ -64,6 +75,24 @@ class AnonymousClientsTest {
 
         assertThat(list(List.of("truncated"), new ProtocolReport("redis", 7, IDLE, IDLE)))
                 .hasSizeLessThanOrEqualTo(1_000)
-                .contains(new AnonymousClientJson("redis", "redis", AnonymousClients.UNLISTED, 7));
+                .contains(
+                        new AnonymousClientJson(
+                                "redis",
+                                "redis",
+                                AnonymousClients.UNLISTED,
+                                7,
+                                "redis",
+                                List.of()));
+    }
+
+    @Test
+    void clientsThatANetworkRuleHasAdmittedAreListedWithIt() {
+        connect("amqp10", NetworkClient.NAME, "till");
+        connect("amqp10", "ann", "shop");
+
+        assertThat(list(List.of()))
+                .containsExactly(
+                        new AnonymousClientJson(
+                                "messaging", "amqp10", "till", 1, "amqp", List.of("127.0.0.0/8")));
     }
 }

@@ -115,8 +115,8 @@ class UserCallsTest {
             delimiter = '|',
             textBlock =
                     """
-                    ann       | {"role":"KING"}                        | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
-                    ann       | {}                                     | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
+                    ann       | {"role":"KING"}                        | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT, MONITOR]
+                    ann       | {}                                     | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT, MONITOR]
                     ann       | {"role":7}                             | role     | a string
                     ann       | {"role":"VIEWER","passwort":"x"}       | field    | allowWeakPassword, home, namespaces, password, role
                     ann       | {"role":"VIEWER","role":"ADMIN"}       | json     | an object

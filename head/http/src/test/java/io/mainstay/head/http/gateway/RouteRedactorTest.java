@@ -16,18 +16,18 @@ class RouteRedactorTest {
     @Test
     void readOnlyUserSeesNamesButNoValues() {
         RouteRedactor veil = RouteRedactor.of(new Principal("ann", Role.VIEWER));
-        assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key, s3cret")))
+        assertThat(veil.redactClause(Clause.of("SetRequestHeader=X-Key, s3cret")))
                 .isEqualTo("SetRequestHeader=X-Key,***");
         assertThat(
-                        veil.redactFilter(
+                        veil.redactClause(
                                 Clause.of("AddRequestHeadersIfNotPresent=X-Key:s3cret,X-B:s3cret")))
                 .isEqualTo("AddRequestHeadersIfNotPresent=***,***");
         LinkedHashMap<String, String> named = new LinkedHashMap<>();
         named.put("value", "s3cret");
         named.put("name", "X-Key");
-        assertThat(veil.redactFilter(new Clause("AddRequestHeader", named)))
+        assertThat(veil.redactClause(new Clause("AddRequestHeader", named)))
                 .isEqualTo("AddRequestHeader=value: ***, name: X-Key");
-        assertThat(veil.redactFilter(Clause.of("StripPrefix=1"))).isEqualTo("StripPrefix=1");
+        assertThat(veil.redactClause(Clause.of("StripPrefix=1"))).isEqualTo("StripPrefix=1");
         assertThat(
                         veil.redactChanges(
                                 List.of("+ X-Key: s3cret", "+ GET /orders?key=s3cret", "- GET /a")))
@@ -37,14 +37,14 @@ class RouteRedactorTest {
     @Test
     void userWhoCanChangeRoutesSeesValues() {
         RouteRedactor veil = RouteRedactor.of(new Principal("root", Role.OPERATOR));
-        assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key,s3cret")))
+        assertThat(veil.redactClause(Clause.of("SetRequestHeader=X-Key,s3cret")))
                 .isEqualTo("SetRequestHeader=X-Key,s3cret");
-        assertThat(veil.redactQuery("http://a/?key=s3cret")).isEqualTo("http://a/?key=s3cret");
+        assertThat(veil.redactUrl("http://a/?key=s3cret")).isEqualTo("http://a/?key=s3cret");
     }
 
     @Test
     void readOnlyUserSeesNothingOfAScript() {
-        assertThat(RouteRedactor.VALUES.redactFilter("RequestScript=assert(key == 's3cret')"))
+        assertThat(RouteRedactor.VALUES.redactClause("RequestScript=assert(key == 's3cret')"))
                 .isEqualTo("RequestScript=***");
     }
 }

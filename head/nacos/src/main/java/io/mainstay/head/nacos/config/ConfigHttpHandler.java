@@ -289,7 +289,7 @@ final class ConfigHttpHandler {
 
     private void listListeners(NacosHttpCall call) {
         DocumentKey key = operations.readableKey(call);
-        call.authorize(Action.MONITOR, new Resource(ResourceType.DOCUMENT, key.namespace(), ""));
+        call.authorize(Action.INSPECT, new Resource(ResourceType.DOCUMENT, key.namespace(), ""));
         operations
                 .documents()
                 .listeners(key, report -> call.execute(() -> respondListeners(call, report)));

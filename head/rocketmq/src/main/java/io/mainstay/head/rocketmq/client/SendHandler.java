@@ -148,7 +148,8 @@ final class SendHandler {
                         _ ->
                                 isExhausted
                                         ? session.failures().deadLetter(group, messages.getFirst())
-                                        : session.groupTopic(RocketMqNames.RETRY_PREFIX, group)
+                                        : session.groupTopicFor(
+                                                        RocketMqNames.RETRY_PREFIX, group, messages)
                                                 .thenCompose(
                                                         topic ->
                                                                 session.send(

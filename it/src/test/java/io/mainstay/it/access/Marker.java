@@ -1,0 +1,86 @@
+package io.mainstay.it.access;
+
+import static io.mainstay.access.api.Role.ADMIN;
+import static io.mainstay.access.api.Role.OPERATOR;
+import static io.mainstay.access.api.Role.SERVICE;
+import static io.mainstay.access.api.Role.VIEWER;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.kernel.group.MachineId;
+
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// A string that [MarkerPlanter] stores in the namespace `default`, with the roles that may read it there.
+enum Marker {
+    PASSWORD(MachineId.ACCESS),
+    INSTANCE(MachineId.REGISTRY, ADMIN, OPERATOR, SERVICE, VIEWER),
+    CHECK_HEADER(MachineId.REGISTRY, ADMIN, OPERATOR),
+    DOCUMENT(MachineId.DOCUMENTS, ADMIN, OPERATOR, SERVICE),
+    ETCD_VALUE(MachineId.KV, ADMIN, OPERATOR, SERVICE),
+    CONSUL_VALUE(MachineId.KV, ADMIN, OPERATOR, SERVICE),
+    REDIS_VALUE(MachineId.KEYSPACE, ADMIN, OPERATOR, SERVICE, VIEWER),
+    ZNODE(MachineId.COORDINATION, ADMIN, OPERATOR, SERVICE, VIEWER),
+    ZNODE_WITH_ACL(MachineId.COORDINATION, ADMIN),
+    CACHE_ENTRY(MachineId.COORDINATION, ADMIN, OPERATOR, SERVICE),
+    RECORD(MachineId.LOGS, ADMIN, OPERATOR, SERVICE, VIEWER),
+    /// Also in the retries and dead letters of RocketMQ, and the dead letters of a share group.
+    RECORD_WITH_ACL(MachineId.LOGS, ADMIN),
+    RECORD_WITH_REVOKED_ACL(MachineId.LOGS, ADMIN),
+    /// In a virtual host where no user has permissions, like the next one.
+    MESSAGE(MachineId.QUEUES, ADMIN),
+    RETAINED_MESSAGE(MachineId.MQTT, ADMIN),
+    JOB_TARGET(MachineId.JOBS, ADMIN, OPERATOR),
+    JOB_PAYLOAD(MachineId.JOBS, ADMIN, OPERATOR),
+    BRANCH_TARGET(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
+    BRANCH_PAYLOAD(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
+    BRANCH_HEADER(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
+    BRANCH_RESPONSE(MachineId.TRANSACTIONS, ADMIN, OPERATOR),
+    SUBSCRIBER(MachineId.MESSAGE_TOPICS, ADMIN, OPERATOR, SERVICE),
+    ROUTE_URI(MachineId.ROUTES, ADMIN, OPERATOR),
+    ROUTE_PREDICATE(MachineId.ROUTES, ADMIN, OPERATOR),
+    ROUTE_FILTER(MachineId.ROUTES, ADMIN, OPERATOR),
+    ROUTE_METADATA(MachineId.ROUTES, ADMIN, OPERATOR);
+
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{12,}");
+
+    final MachineId store;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    final List<Role> readers;
+
+    Marker(MachineId store, Role... readers) {
+        this.store = store;
+        this.readers = List.of(readers);
+    }
+
+    /// Returns the stored string, which needs no escaping in any format.
+    @Override
+    public String toString() {
+        return "MARK" + name().replace("_", "") + "END";
+    }
+
+    String base64() {
+        return Base64.getEncoder().encodeToString(toString().getBytes(ISO_8859_1));
+    }
+
+    /// Returns the markers in a response, also those in Base64.
+    static Set<Marker> in(String response) {
+        StringBuilder text = new StringBuilder(response);
+        BASE64.matcher(response)
+                .results()
+                .map(run -> run.group().length() % 4 == 1 ? run.group() + "A" : run.group())
+                .forEach(
+                        run ->
+                                text.append(
+                                        new String(Base64.getDecoder().decode(run), ISO_8859_1)));
+        Set<Marker> found = EnumSet.allOf(Marker.class);
+        found.removeIf(marker -> text.indexOf(marker.toString()) < 0);
+        return found;
+    }
+}
