@@ -49,7 +49,7 @@ final class DebianPackageWriter {
                                 sources.resolve("mainstay.service"))
                         .file(
                                 "etc/mainstay/mainstay.yaml",
-                                PackageFileTree.REGULAR,
+                                PackageFileTree.CONFIDENTIAL,
                                 sources.resolve("mainstay.yaml"));
         for (Path doc : docs) {
             String name = doc.getFileName().toString();

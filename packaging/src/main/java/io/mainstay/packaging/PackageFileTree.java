@@ -14,6 +14,7 @@ final class PackageFileTree {
 
     static final int EXECUTABLE = 0755;
     static final int REGULAR = 0644;
+    static final int CONFIDENTIAL = 0640;
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
 

@@ -150,6 +150,8 @@ class PackagesTest {
         dpkg(root, "--install", BuiltPackages.find("mainstay_.*\\.deb").toString());
 
         assertThat(config).content().contains("node.id: kept");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config)))
+                .isEqualTo("rw-r-----");
         assertThat(root.resolve("usr/lib/mainstay/lib/only-in-0.1.0.jar")).doesNotExist();
         InstalledDistribution mainstay =
                 new InstalledDistribution(
