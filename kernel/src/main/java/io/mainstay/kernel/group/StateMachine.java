@@ -156,6 +156,12 @@ public interface StateMachine<C, R> {
     /// Returns a digest of the whole state, equal on every replica at the same offset.
     long digest();
 
+    /// Returns the digests that the state can have while no client has stored anything. Called on a
+    /// new machine.
+    default List<Long> unusedDigests() {
+        return List.of(digest());
+    }
+
     /// Receives the address and length of a payload.
     interface PayloadSink {
         void accept(long address, int bytes);

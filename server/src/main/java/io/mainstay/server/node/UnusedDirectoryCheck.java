@@ -35,7 +35,7 @@ final class UnusedDirectoryCheck {
                     MachineId.KEYSPACE_GROUP,
                     MachineId.SIGNING_KEY);
 
-    private record Initial(MachineId machine, long digest) {}
+    private record Initial(MachineId machine, List<Long> digests) {}
 
     /// By group, in the order of [RaftGroups#digests].
     private final Map<Integer, List<Initial>> initial = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ final class UnusedDirectoryCheck {
         initial.put(
                 group.id(),
                 machines.stream()
-                        .map(machine -> new Initial(machine.id(), machine.digest()))
+                        .map(machine -> new Initial(machine.id(), machine.unusedDigests()))
                         .sorted(Comparator.comparingInt(each -> each.machine().number()))
                         .toList());
     }
@@ -75,7 +75,7 @@ final class UnusedDirectoryCheck {
         }
         for (int i = 0; i < now.size(); i++) {
             if (!INTERNAL.contains(before.get(i).machine())
-                    && before.get(i).digest() != now.get(i)) {
+                    && !before.get(i).digests().contains(now.get(i))) {
                 LOG.info("This node has run alone and stored data: {}", before.get(i).machine());
                 return false;
             }

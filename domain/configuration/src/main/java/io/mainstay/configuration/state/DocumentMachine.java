@@ -217,4 +217,11 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
         snapshot(crc::update);
         return crc.getValue();
     }
+
+    @Override
+    public List<Long> unusedDigests() {
+        DocumentMachine bootstrapped = new DocumentMachine();
+        bootstrapped.reserveNacosDefault();
+        return List.of(digest(), bootstrapped.digest());
+    }
 }
