@@ -17,12 +17,22 @@ public enum DiscardReason {
             "messages", "They had no route as dead letters, and the strategy is not at-least-once"),
     DEAD_LETTER_TARGET_FULL(
             "messages", "Their dead letter queue was full, and the strategy is at-most-once"),
+    DELAYED_UNROUTABLE("messages", "They had no route when their delay ended"),
     QUEUE_AUTO_DELETED("messages", "Their auto-delete queue lost its last consumer"),
     QUEUE_EXPIRED("messages", "Their queue was unused for its x-expires"),
     QUEUE_NODE_LOST(
             "queues",
             "They were non-durable, and their node was down, or unreachable for amqp.leader-timeout-ms"),
-    QUEUE_REPLICAS_REMOVED("queues", "All their replicas were on nodes that were removed");
+    QUEUE_REPLICAS_REMOVED("queues", "All their replicas were on nodes that were removed"),
+    STREAM_RETENTION("messages", "Their stream exceeded its x-max-age or x-max-length-bytes"),
+    TOPIC_RETENTION("offsets", "Their topic exceeded its retention.ms or retention.bytes"),
+    MQTT_SESSION_ENDED(
+            "messages", "Their MQTT session expired, was clean, or was replaced by a clean start"),
+    SLOW_SUBSCRIBER("messages", "They had MQTT's QoS 0, and their subscriber did not read"),
+    DIRECT_REPLY(
+            "messages",
+            "They were direct replies to a client that did not read, or gave no credit"),
+    KEY_EVICTED("keys", "Their Redis database has an eviction policy, and the memory was full");
 
     private final String unit;
     private final String cause;

@@ -15,7 +15,8 @@ final class DiscardsReferencePage {
 
                         This page is generated from the code. A node discards data that it has accepted only if a setting says so, or a
                         rule of the server whose protocol you use. `mainstay_discarded_total` counts each reason, and the log has at most one
-                        line a minute for each, which starts with `Discarded`.
+                        line a minute for each, which starts with `Discarded`. The expiry of keys, leases and sessions, compaction, and the trimming of
+                        histories are not counted.
 
                         | Reason | Counts | Cause |
                         |---|---|---|

@@ -73,7 +73,7 @@ class LargeScriptTest {
                 assertThat(redis.llen("ready")).isEqualTo(jobs);
                 redis.flushAll();
 
-                addJobs(redis, 2 * jobs);
+                addJobs(redis, 3 * jobs);
                 for (int attempt = 0; attempt < 3; attempt++) {
                     assertThatThrownBy(() -> redis.eval(PROMOTE, KEYS, List.of("2")))
                             .hasMessageContaining("had no effect");

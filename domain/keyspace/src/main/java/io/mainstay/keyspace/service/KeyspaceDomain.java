@@ -29,6 +29,7 @@ import io.mainstay.keyspace.placement.KeyGroups;
 import io.mainstay.keyspace.placement.KeyRecoveryCheck;
 import io.mainstay.keyspace.placement.PlacedKeyGroups;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
@@ -255,6 +256,11 @@ public final class KeyspaceDomain implements Domain {
         @Override
         public FeatureGate features() {
             return context.placement();
+        }
+
+        @Override
+        public Discards discards() {
+            return context.services().get(Discards.class);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.keyspace.placement.KeyGroups;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,8 @@ interface KeyspaceHost {
     boolean hasLevel6();
 
     FeatureGate features();
+
+    Discards discards();
 
     /// Tries to create the raft group if it does not exist.
     void requestGroup();

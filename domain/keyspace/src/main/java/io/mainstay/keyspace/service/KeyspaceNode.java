@@ -15,10 +15,12 @@ import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.placement.ClusterUsage;
 import io.mainstay.keyspace.state.AppliedEffects;
 import io.mainstay.keyspace.state.CommandOutcome;
+import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.keyspace.view.ClusterClients;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +176,18 @@ final class KeyspaceNode {
         }
     }
 
+    private void recordEvictions(DatabaseId database, long keys) {
+        if (isLeader()) {
+            host.discards()
+                    .record(
+                            DiscardReason.KEY_EVICTED,
+                            keys,
+                            () ->
+                                    "Redis database %d of namespace '%s'"
+                                            .formatted(database.number(), database.namespace()));
+        }
+    }
+
     void attach(Replica<KeyspaceMachine, CommandOutcome> hosted, KeyspaceCounters counters) {
         this.hosted = hosted;
         KeyspaceReplica attached =
@@ -189,6 +203,7 @@ final class KeyspaceNode {
                 .observe(
                         effects -> {
                             counters.onApplied(groupId, effects);
+                            effects.evictedKeys().forEach(this::recordEvictions);
                             if (effects.hasSkippedEntries()) {
                                 attached.loadedMs = attached.group.timeMs();
                             }

@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.keyspace.placement.KeyGroups;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 
 import java.util.List;
@@ -77,6 +78,11 @@ class SimulatedKeyspaceHost implements KeyspaceHost, KeyGroups {
     @Override
     public FeatureGate features() {
         return () -> hasLevel6() ? FormatLevel.NEWEST : FormatLevel.V0_3;
+    }
+
+    @Override
+    public Discards discards() {
+        return new Discards(platform().clock());
     }
 
     @Override

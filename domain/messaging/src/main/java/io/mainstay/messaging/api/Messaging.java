@@ -2,11 +2,13 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// The entry point of the messaging domain. Thread-safe.
 public interface Messaging {
@@ -34,6 +36,9 @@ public interface Messaging {
 
     /// The counters of client traffic, which the heads update.
     TrafficCounters traffic();
+
+    /// See [io.mainstay.platform.Discards#record].
+    default void recordDiscard(DiscardReason reason, long count, Supplier<String> source) {}
 
     /// Opens a queue session for one connection.
     ///

@@ -15,6 +15,7 @@ import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -261,10 +262,19 @@ public final class BrokerClient {
                                                     receiver.onReply(message);
                                                     transport.scheduleFlush();
                                                 });
+                                    } else {
+                                        recordDiscard(DiscardReason.DIRECT_REPLY);
                                     }
                                 });
         replyKeys = Stream.concat(replyKeys.stream(), Stream.of(key)).toList();
         return key;
+    }
+
+    /// Counts a message that this client will not get. Any thread.
+    public void recordDiscard(DiscardReason reason) {
+        messaging()
+                .recordDiscard(
+                        reason, 1, () -> "a connection to vhost '" + core.identity().vhost() + "'");
     }
 
     public void stopReplies(String key) {

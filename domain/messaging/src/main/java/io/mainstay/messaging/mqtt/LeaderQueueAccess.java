@@ -18,6 +18,7 @@ import io.mainstay.messaging.mqtt.service.MqttQueues;
 import io.mainstay.messaging.mqtt.state.MqttOutbox;
 import io.mainstay.messaging.queue.ingress.RunMessage;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -141,10 +142,17 @@ public final class LeaderQueueAccess implements MqttQueues {
         if (view().vhost(vhost) instanceof VhostView found
                 && found.queue(name) instanceof QueueView queue
                 && queue.arguments().get(QueueView.MQTT_OWNER) != null) {
+            long unread = messaging.stats(queue).ready();
             var _ =
                     messaging
                             .topology()
-                            .change(new TopologyChange.DeleteQueue(vhost, name, queue.id()));
+                            .change(new TopologyChange.DeleteQueue(vhost, name, queue.id()))
+                            .thenAccept(
+                                    outcome ->
+                                            messaging.recordDiscard(
+                                                    DiscardReason.MQTT_SESSION_ENDED,
+                                                    outcome.isApplied() ? unread : 0,
+                                                    () -> "vhost '" + vhost + "'"));
         }
     }
 }

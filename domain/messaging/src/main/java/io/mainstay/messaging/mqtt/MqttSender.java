@@ -12,6 +12,7 @@ import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,7 @@ public final class MqttSender {
         boolean mustWait = !session.canSend() || !replays.isEmpty() || heldFanoutBytes > 0;
         if (mustWait ? !canHold(delivery.weight) : !session.transport.canBuffer(delivery.weight)) {
             session.service.droppedSlow.increment();
+            session.client.recordDiscard(DiscardReason.SLOW_SUBSCRIBER);
         } else if (mustWait) {
             countHeld(delivery.weight);
             live.add(delivery);

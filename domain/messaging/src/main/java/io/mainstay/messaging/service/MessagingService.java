@@ -45,6 +45,7 @@ import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.messaging.xa.XaResourceManager;
+import io.mainstay.platform.DiscardReason;
 import io.mainstay.platform.Discards;
 import io.mainstay.platform.LazyWorker;
 import io.mainstay.platform.Platform;
@@ -468,6 +469,11 @@ public final class MessagingService implements Messaging, AutoCloseable {
         return hosted.find(queue.group()) instanceof HostedQueueGroup group
                 ? group.dispatcher().queues().parkedCount(queue.id())
                 : 0;
+    }
+
+    @Override
+    public void recordDiscard(DiscardReason reason, long count, Supplier<String> source) {
+        router.discards().record(reason, count, source);
     }
 
     /// Returns the number of dead letters that wait for a route in a queue, if this node leads it.

@@ -1,7 +1,10 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.DiscardReason;
+import io.mainstay.platform.Discards;
 import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicView;
@@ -30,6 +33,7 @@ final class RetentionEnforcer {
     private final Map<Integer, PartitionRaftGroup> groups;
     private final Supplier<TopicsView> topics;
     private final Clock clock;
+    private final Discards discards;
     private final BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks;
 
     /// @param storeMarks stores new marks, by partition; a lost mark is set again in the next run
@@ -37,7 +41,9 @@ final class RetentionEnforcer {
             Map<Integer, PartitionRaftGroup> groups,
             Supplier<TopicsView> topics,
             Clock clock,
-            BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks) {
+            BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks,
+            Discards discards) {
+        this.discards = discards;
         this.groups = groups;
         this.topics = topics;
         this.clock = clock;
@@ -82,12 +88,17 @@ final class RetentionEnforcer {
         if (start > view.start()) {
             group.proposeFreeing(
                     PartitionCommandCodec.truncate(view.id(), start),
-                    outcome -> onTruncated(topic, outcome));
+                    outcome -> onTruncated(topic, start - view.start(), outcome));
         }
     }
 
-    private static void onTruncated(TopicView topic, Result<AppendedBatch> outcome) {
-        if (!(outcome instanceof Result.Applied(AppendedBatch.Stored _))) {
+    private void onTruncated(TopicView topic, long offsets, Result<AppendedBatch> outcome) {
+        if (outcome instanceof Result.Applied(AppendedBatch.Stored _)) {
+            discards.record(
+                    DiscardReason.TOPIC_RETENTION,
+                    offsets,
+                    () -> "topic " + HealthChecks.subject(topic.namespace(), topic.name()));
+        } else {
             LOG.debug(
                     "Topic '{}': deleting expired records failed and will be retried: {}",
                     topic.name(),

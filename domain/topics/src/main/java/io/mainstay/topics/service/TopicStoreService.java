@@ -13,6 +13,7 @@ import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
@@ -111,6 +112,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
     TopicStoreService(
             Platform platform,
+            Discards discards,
             ServiceRuntime runtime,
             RaftGroups hosted,
             TopicsMachine topics,
@@ -213,7 +215,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                                                 groups,
                                                 topics::view,
                                                 platform.clock(),
-                                                changes::storeMarks)
+                                                changes::storeMarks,
+                                                discards)
                                         ::run);
         this.compaction = new CompactionScheduler(groups, topics::view);
         this.compactionTask =

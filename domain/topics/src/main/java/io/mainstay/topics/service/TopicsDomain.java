@@ -27,6 +27,7 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.NamespaceLimits;
@@ -163,6 +164,7 @@ public final class TopicsDomain implements Domain {
         TopicStoreService topicStore =
                 new TopicStoreService(
                         context.platform(),
+                        context.services().get(Discards.class),
                         runtime,
                         hosted,
                         topics,

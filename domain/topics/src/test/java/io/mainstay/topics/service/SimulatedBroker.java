@@ -18,6 +18,7 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClusterClock;
+import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
@@ -97,6 +98,7 @@ final class SimulatedBroker {
         topicStore =
                 new TopicStoreService(
                         platform,
+                        new Discards(platform.clock()),
                         runtime,
                         host.groups(),
                         topics,

@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -51,6 +52,8 @@ final class DirectReplyLink extends SendingLink {
                     0,
                     MessageExporter.encode(
                             new Delivery(0, false, 0, reply), QueueView.Type.CLASSIC, false));
+        } else {
+            connection.client().recordDiscard(DiscardReason.DIRECT_REPLY);
         }
     }
 

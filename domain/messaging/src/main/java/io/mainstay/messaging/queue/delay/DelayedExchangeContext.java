@@ -48,6 +48,9 @@ public interface DelayedExchangeContext {
     /// Reports an exchange's stats after an iteration.
     void reportStats(QueueView exchange, QueueStats stats);
 
+    /// Counts a due message that has no route.
+    void onUnroutable(QueueView exchange);
+
     /// Removes the stats of a deleted exchange.
     void removeStats(long exchange);
 }

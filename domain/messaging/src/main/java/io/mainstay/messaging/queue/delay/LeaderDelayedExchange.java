@@ -300,6 +300,7 @@ final class LeaderDelayedExchange {
         MessageProperties after = properties.withHeaders(headers);
         Set<QueueView> targets = targets(stored, after);
         if (targets.isEmpty()) {
+            context.onUnroutable(view);
             markRouted(message);
             return;
         }

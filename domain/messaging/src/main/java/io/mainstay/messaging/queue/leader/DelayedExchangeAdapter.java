@@ -11,6 +11,7 @@ import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
 import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -72,6 +73,14 @@ record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext cont
     @Override
     public void reportStats(QueueView exchange, QueueStats stats) {
         context.reportStats(exchange, stats);
+    }
+
+    @Override
+    public void onUnroutable(QueueView exchange) {
+        context.recordDiscard(
+                DiscardReason.DELAYED_UNROUTABLE,
+                1,
+                () -> "exchange '%s' in vhost '%s'".formatted(exchange.name(), exchange.vhost()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ class StreamQueue extends AbstractLeaderQueue {
 
     private int activeReads;
     private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>();
+    private long truncatedUpTo;
     private long lastRetentionMs;
     private long knownTail;
     private long published;
@@ -210,6 +212,9 @@ class StreamQueue extends AbstractLeaderQueue {
             upTo = Math.max(upTo, level.firstSince(retentionMs - settings.maxAgeMs() + 1));
         }
         lastRetentionMs = now;
+        recordDiscard(
+                DiscardReason.STREAM_RETENTION, upTo - Math.max(level.floor(), truncatedUpTo));
+        truncatedUpTo = Math.max(truncatedUpTo, upTo);
         dispatcher.enqueueCommand(new QueueCommand.Truncate(view.id(), upTo));
         dispatcher.wake(this, now + RETENTION_INTERVAL_MS);
     }
