@@ -24,7 +24,7 @@ import java.util.function.IntSupplier;
 ///
 /// Another node has one call in flight, for all requests that waited when it began. It remembers
 /// each key's usage from the response, and sends it with the key's next request. So it rejects a
-/// flood without a call, goes on from the cluster's count while there is no leader, and a new leader
+/// flood without a call, continues from the cluster's count while there is no leader, and a new leader
 /// takes over the counts. Thread-safe.
 final class ClusterRateLimiter implements SharedRateLimiter {
 
