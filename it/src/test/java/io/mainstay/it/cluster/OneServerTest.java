@@ -234,7 +234,8 @@ class OneServerTest {
     private static boolean probe(NodeProcess node, String path, Set<String> served)
             throws Exception {
         int status =
-                TestHttp.get(node.httpUrl() + path.replaceAll("\\{\\w+}", "1") + "?key=1&name=1").status();
+                TestHttp.get(node.httpUrl() + path.replaceAll("\\{\\w+}", "1") + "?key=1&name=1")
+                        .status();
         return status != 503 && served.add(path + " " + status);
     }
 }

@@ -22,7 +22,7 @@ class TierSimulationTest {
         return FaultMix.allFaultsWith(
                 mix -> {
                     mix.replicaMoveMs = 1_500;
-                    mix.chaosMs = 12_000;
+                    mix.chaosMs = 8_000;
                     mix.chunkBytes = TierWorkload.CHUNK_BYTES;
                 });
     }

@@ -94,13 +94,17 @@ final class TierWorkload implements SimWorkload {
         host.every(
                 150 * MS,
                 () -> {
-                    store.setFaultRate(healed ? 0 : host.random().nextInt(12) == 0 ? 1 : 0.04);
+                    double faultRate = healed ? 0 : host.random().nextInt(12) == 0 ? 1 : 0.04;
+                    // Pages are cached, so few reads reach the store. The first one meets an
+                    // outage.
+                    store.setFaultRate(counts.retries == 0 && !healed ? 1 : faultRate);
                     node.groups.forEach(
                             (group, machines) -> {
                                 if (host.leadingTerm(group) >= 0) {
                                     check(host.group(group), machines);
                                 }
                             });
+                    store.setFaultRate(faultRate);
                 });
     }
 

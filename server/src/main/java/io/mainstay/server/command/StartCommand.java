@@ -8,7 +8,7 @@ import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.MigrationSettings;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.node.DataDirectoryDiscarder;
+import io.mainstay.server.directory.DataDirectoryDiscarder;
 import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.StartedNode;
 

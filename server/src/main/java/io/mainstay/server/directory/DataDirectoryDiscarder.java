@@ -1,4 +1,4 @@
-package io.mainstay.server.node;
+package io.mainstay.server.directory;
 
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.platform.Platform;
@@ -48,29 +48,24 @@ public final class DataDirectoryDiscarder {
                 ClusterDirectory.wasRemoved(platform.disk())
                         || joins && ClusterDirectory.hasOwnCluster(platform);
         if (obsolete) {
-            discard(directory, platform);
+            discard(config);
         }
     }
 
-    /// Lets a node join that has only ever run alone and idle, as after the installation of a package.
-    static void discardIfUnused(NodeConfig config) throws IOException {
-        Path directory = config.dataDir();
+    /// Whether the node is told to join a cluster, and has only ever run alone, as after the
+    /// installation of a package.
+    public static boolean joinsAfterRunningAlone(NodeConfig config) throws IOException {
         boolean joins =
                 !config.values().text("cluster.join").isEmpty()
                         || config.values().list("cluster.nodes").size() > 1;
-        if (!joins || !Files.isDirectory(directory)) {
-            return;
-        }
-        Platform platform = RealPlatform.at(directory);
-        if (ClusterDirectory.hasAlwaysBeenAlone(platform)
-                && UnusedDirectoryCheck.isUnused(config)) {
-            LOG.info(
-                    "This node has run alone but stores nothing, so it joins the cluster as a new node");
-            discard(directory, platform);
-        }
+        return joins
+                && Files.isDirectory(config.dataDir())
+                && ClusterDirectory.hasAlwaysBeenAlone(RealPlatform.at(config.dataDir()));
     }
 
-    private static void discard(Path directory, Platform platform) throws IOException {
+    public static void discard(NodeConfig config) throws IOException {
+        Path directory = config.dataDir();
+        Platform platform = RealPlatform.at(directory);
         Closeable lock = platform.disk().tryLock(LOCK);
         if (lock == null) {
             throw new IOException("Another node is running on the data directory " + directory);

@@ -59,6 +59,7 @@ import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.FaultConfirmations;
 import io.mainstay.server.controller.ReplacementReconciler;
 import io.mainstay.server.controller.ReplicaMovers;
+import io.mainstay.server.directory.DataDirectoryDiscarder;
 import io.mainstay.server.health.ClockSkewMonitor;
 import io.mainstay.server.health.ClusterFindings;
 import io.mainstay.server.health.ClusterStatusCollector;
@@ -137,7 +138,11 @@ public final class ServerNode implements StartedNode {
                 services.register(MessageSpanFactory.class, tracing.messageTracer());
                 services.register(ServerStreamTracer.Factory.class, tracing.grpcTracer());
             }
-            DataDirectoryDiscarder.discardIfUnused(config);
+            if (DataDirectoryDiscarder.joinsAfterRunningAlone(config)
+                    && UnusedDirectoryCheck.isUnused(config)) {
+                LOG.info("This node has run alone but stores nothing, so it joins as a new node");
+                DataDirectoryDiscarder.discard(config);
+            }
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
             name.set(core.cluster().name());

@@ -50,10 +50,11 @@ class EurekaAuthorizationTest {
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     }
 
-    @Test
-    void messagingOnlyUserIsRejected() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENT", "MONITOR"})
+    void userWithoutAccessToTheRegistryIsRejected(Role role) throws Exception {
         try (EurekaHeadFixture head = new EurekaHeadFixture(directory, new UserPerRole())) {
-            String credentials = basic(Role.CLIENT + ":pass");
+            String credentials = basic(role + ":pass");
             assertThat(head.send("GET", "/eureka/apps/", "Authorization", credentials).statusCode())
                     .isEqualTo(403);
             assertThat(
@@ -64,7 +65,9 @@ class EurekaAuthorizationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "CLIENT", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"CLIENT", "MONITOR"},
+            mode = EnumSource.Mode.EXCLUDE)
     void everyRoleReadsAndAllExceptViewerWrite(Role role) throws Exception {
         try (EurekaHeadFixture head = new EurekaHeadFixture(directory, new UserPerRole())) {
             String credentials = basic(role + ":pass");
