@@ -207,8 +207,9 @@ public final class HttpAuthGate {
             } else {
                 loop.runOnContext(
                         _ -> {
-                            respond(result);
+                            // In this order, because the handler may pause the request again.
                             request.resume();
+                            respond(result);
                         });
             }
         }
