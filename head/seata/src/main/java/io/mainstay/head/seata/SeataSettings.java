@@ -57,8 +57,8 @@ final class SeataSettings {
                     Setting.of(
                             Type.TEXT,
                             NACOS_NAMESPACE,
-                            "default",
-                            "Namespace of seata.registry.nacos-service."),
+                            "public",
+                            "Id of the Nacos namespace of seata.registry.nacos-service."),
                     Setting.number(
                             UNDO_LOG_DAYS,
                             "7",
