@@ -52,7 +52,7 @@ public final class DataDirectoryDiscarder {
         }
     }
 
-    /// Whether the node is told to join a cluster, and has only ever run alone, as after the
+    /// Whether the node is set to join a cluster, and has only ever run alone, as after the
     /// installation of a package.
     public static boolean joinsAfterRunningAlone(NodeConfig config) throws IOException {
         boolean joins =
