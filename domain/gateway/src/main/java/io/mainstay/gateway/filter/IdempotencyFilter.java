@@ -96,7 +96,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                         + request.originalTarget()
                         + '\n'
                         + SignedRequest.digest(body)
-                        + sender.otherCookies());
+                        + sender.otherFields());
     }
 
     private static String digest(String text) {
@@ -163,7 +163,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                 context,
                 422,
                 "idempotency-key-reused",
-                "A request with another target, body or cookies was already sent with this "
+                "A request with another target, body, headers or cookies was already sent with this "
                         + header);
     }
 }

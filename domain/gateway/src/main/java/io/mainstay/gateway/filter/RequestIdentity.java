@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 
 /// Identifies the sender of a request, also if only the service authenticates it.
 ///
-/// The gateway can only recognize credentials by their names. So a cookie with any other name must
-/// be equal too before a stored response is shared, but does not make the sender another one:
-/// analytics cookies change between retries.
+/// The gateway can only recognize credentials by their names. So every other cookie and header must
+/// be equal too before a stored response is shared, except the headers that describe one attempt.
+/// A difference does not make the sender another one, because the request may be a retry.
 ///
 /// @param scope equal for the requests of one sender
-/// @param otherCookies the cookies that are not in `scope`; empty if the gateway knows the caller
-record RequestIdentity(String scope, String otherCookies) {
+/// @param otherFields the cookies and headers that are not in `scope`; empty if the gateway knows the caller
+record RequestIdentity(String scope, String otherFields) {
 
     private static final Pattern CREDENTIAL =
             Pattern.compile(
@@ -29,6 +29,16 @@ record RequestIdentity(String scope, String otherCookies) {
             Pattern.compile(
                     "[cx]srf|captcha|user-agent|^sec-|^authorization$", Pattern.CASE_INSENSITIVE);
 
+    /// The headers that clients, proxies and tracers set anew for each attempt.
+    private static final Pattern PER_ATTEMPT =
+            Pattern.compile(
+                    "^(?:host|connection|keep-alive|te|expect|transfer-encoding|content-length|content-type"
+                            + "|date|via|priority|origin|referer|pragma|cache-control|baggage|b3|true-client-ip"
+                            + "|x-real-ip|x-time-left-ms|forwarded|x-forwarded-(?:for|host|port|proto|prefix|scheme|server))$"
+                            + "|^(?:accept|sec-|x-b3-|sw8|x-datadog-|cf-ray|cf-connecting-ip|x-envoy-(?:attempt|expected|external))"
+                            + "|trace|request-?id|correlation|invocation|retry|attempt|timestamp|nonce|timeout"
+                            + "|user-agent|[cx]srf|captcha");
+
     /// @param keyHeader the header with the idempotency key
     static RequestIdentity of(FilterContext context, String keyHeader) {
         if (!context.caller().name().isEmpty()) {
@@ -37,16 +47,21 @@ record RequestIdentity(String scope, String otherCookies) {
         GatewayRequest request = context.request();
         HeaderFields fields = request.fields();
         SortedSet<String> credentials = new TreeSet<>();
-        SortedSet<String> otherCookies = new TreeSet<>();
+        SortedSet<String> otherFields = new TreeSet<>();
         for (int i = 0; i < fields.size(); i++) {
             String name = fields.name(i).toLowerCase(Locale.ROOT);
-            if (isCredential(name) && !name.equalsIgnoreCase(keyHeader)) {
+            if (name.equalsIgnoreCase(keyHeader) || name.equals("cookie")) {
+                continue;
+            }
+            if (isCredential(name)) {
                 credentials.add("\nheader " + name + ":" + fields.value(i));
+            } else if (!PER_ATTEMPT.matcher(name).find()) {
+                otherFields.add("\nheader " + name + ":" + fields.value(i));
             }
         }
         for (String header : fields.all("cookie")) {
             for (String cookie : header.split(";", -1)) {
-                (isCredential(cookie.split("=", 2)[0]) ? credentials : otherCookies)
+                (isCredential(cookie.split("=", 2)[0]) ? credentials : otherFields)
                         .add("\ncookie " + cookie.strip());
             }
         }
@@ -59,7 +74,7 @@ record RequestIdentity(String scope, String otherCookies) {
         }
         return new RequestIdentity(
                 fields.first("authorization") + String.join("", credentials),
-                String.join("", otherCookies));
+                String.join("", otherFields));
     }
 
     private static boolean isCredential(String name) {

@@ -21,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -330,7 +331,30 @@ class BodyFiltersTest {
                 }
             }
 
-            // This cookie may be another user's or a retry's, so neither response is safe.
+            // These may be another user's or a retry's, so neither response is safe.
+            for (String header : List.of("X-Member", "X-Forwarded-Email", "Signature")) {
+                List<Integer> statuses = new ArrayList<>();
+                for (String user : List.of("ann", "bob", "ann")) {
+                    String attempt = "" + statuses.size();
+                    statuses.add(
+                            send(
+                                            "POST",
+                                            "/o",
+                                            "a",
+                                            "Idempotency-Key",
+                                            header,
+                                            header,
+                                            user,
+                                            "traceparent",
+                                            attempt,
+                                            "X-Attempt",
+                                            attempt,
+                                            "X-Retry-Count",
+                                            attempt)
+                                    .statusCode());
+                }
+                assertThat(statuses).as(header).containsExactly(200, 422, 200);
+            }
             assertThat(
                             send("POST", "/o", "a", "Idempotency-Key", "k", "Cookie", "x=1")
                                     .statusCode())
