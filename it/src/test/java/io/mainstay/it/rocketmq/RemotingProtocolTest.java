@@ -14,6 +14,7 @@ import com.rabbitmq.client.Delivery;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -191,8 +193,44 @@ class RemotingProtocolTest {
                 assertThat(wire.call(14, queue + "payments").getExtFields())
                         .containsEntry("offset", "1");
                 assertThat(wire.call(15, queue + "clicks&commitOffset=1").getCode()).isNotZero();
+                assertThat(wire.call(11, queueFields(group, "namesake-clicks")).getRemark())
+                        .contains("Kafka");
                 member.commitSync();
             }
+        }
+    }
+
+    @Test
+    void pullsFailInAGroupWhoseOffsetsAShareGroupBlocks() throws Exception {
+        wire.send("shared-jobs", "", "job");
+        try (var member =
+                new KafkaShareConsumer<>(
+                        kafka("group.id", "workers"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            member.subscribe(List.of("shared-jobs"));
+            Conditions.await(
+                    "the share group",
+                    StockClients.TIMEOUT,
+                    () -> {
+                        member.poll(Duration.ofMillis(200));
+                        return isShareGroup("workers");
+                    });
+        }
+        assertThat(
+                        wire.call(
+                                        15,
+                                        "queueId=0&consumerGroup=workers&topic=shared-jobs&commitOffset=1")
+                                .getCode())
+                .isNotZero();
+        assertThat(wire.call(11, queueFields("workers", "shared-jobs")).getRemark())
+                .contains("Kafka");
+    }
+
+    private boolean isShareGroup(String group) throws Exception {
+        try (Admin admin = Admin.create(kafka("client.id", "lister"))) {
+            return admin.listGroups().all().get().stream()
+                    .anyMatch(each -> each.groupId().equals(group));
         }
     }
 

@@ -138,6 +138,8 @@ public final class ConsumerPull {
         consumer.session.checkEnabled(consumer.key.name(), GroupSetting.ROCKETMQ_CONSUME);
         if (consumer.member != null && consumer.member.isBroadcast()) {
             consumer.session.checkEnabled(consumer.key.name(), GroupSetting.ROCKETMQ_BROADCAST);
+        } else {
+            broker.offsets.checkCanCommit(consumer.key);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,9 +33,15 @@ final class OffsetCommitter {
     private static final int MAX_PENDING = 100_000;
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /// Three of a client's commit intervals, so that a lasting conflict has no gaps.
+    private static final long CONFLICT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     private final Function<String, GroupOffsetStore> stores;
     private final Executor executor;
     private final Clock clock;
+
+    /// When each group's commit last failed because Kafka consumers use the group.
+    private final Map<GroupKey, Long> conflictNanos = new ConcurrentHashMap<>();
 
     // The following fields are guarded by this object.
     private final Map<GroupKey, Group> groups = new HashMap<>();
@@ -105,7 +112,15 @@ final class OffsetCommitter {
         return group.latest;
     }
 
+    /// Stops a consumer whose offsets cannot be stored. It would repeat or skip messages after a restart.
+    void checkCanCommit(GroupKey key) {
+        if (conflictNanos.containsKey(key)) {
+            throw BrokerException.denied(GroupOffsetStore.inUseError(key.name()));
+        }
+    }
+
     synchronized void flushAll() {
+        conflictNanos.values().removeIf(since -> clock.nanoTime() - since > CONFLICT_NANOS);
         groups.keySet().removeIf(key -> flush(key).isDone());
     }
 
@@ -140,8 +155,11 @@ final class OffsetCommitter {
                         });
     }
 
-    /// Clients commit one way, so only the log can show a failure.
+    /// Clients commit one way, so they do not see this failure.
     private synchronized void onFailure(GroupKey key, String error) {
+        if (error.equals(GroupOffsetStore.inUseError(key.name()))) {
+            conflictNanos.put(key, clock.nanoTime());
+        }
         if (clock.nanoTime() - nextLogNanos >= 0) {
             nextLogNanos = clock.nanoTime() + LOG_INTERVAL_NANOS;
             LOG.warn(

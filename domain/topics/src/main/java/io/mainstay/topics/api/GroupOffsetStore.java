@@ -19,6 +19,11 @@ public interface GroupOffsetStore {
     /// The reader of a commit that only raises [Position#queried], from format level 6 on.
     int QUERY = -4;
 
+    /// The error of a commit for a topic that Kafka members of the group consume, or in a share group.
+    static String inUseError(String group) {
+        return "Group '%s' is in use by Kafka consumers; use another group".formatted(group);
+    }
+
     /// @return empty once the offsets are durable, otherwise an error message. They may then be stored or not
     default CompletableFuture<String> commit(String group, List<Commit> commits) {
         return commit(group, commits, Map.of());

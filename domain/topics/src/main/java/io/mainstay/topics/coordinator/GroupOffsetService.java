@@ -318,8 +318,8 @@ final class GroupOffsetService implements GroupOffsetStore {
                     COORDINATOR_NOT_AVAILABLE,
                     COORDINATOR_LOAD_IN_PROGRESS ->
                     fail(error.message());
-            case UNKNOWN_MEMBER_ID, GROUP_SUBSCRIBED_TO_TOPIC ->
-                    "Group '%s' is in use by Kafka consumers; use another group".formatted(group);
+            case UNKNOWN_MEMBER_ID, GROUP_SUBSCRIBED_TO_TOPIC, GROUP_ID_NOT_FOUND ->
+                    GroupOffsetStore.inUseError(group);
             default -> error.message();
         };
     }
