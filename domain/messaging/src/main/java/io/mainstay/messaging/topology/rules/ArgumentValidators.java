@@ -20,6 +20,10 @@ final class ArgumentValidators {
         return null;
     }
 
+    static String unsupported(Object value, FieldTable arguments) {
+        return "\"not supported by Mainstay\"";
+    }
+
     static @Nullable String integer(Object value, FieldTable arguments) {
         return FieldNumbers.integer(value) == null
                 ? "\"expected integer, got " + FieldTypeNames.name(value) + "\""

@@ -35,10 +35,6 @@ public final class PolicyRules {
                     "overflow",
                     "queue-master-locator",
                     "target-group-size",
-                    "member-placement-tag",
-                    "delayed-retry-type",
-                    "delayed-retry-min",
-                    "delayed-retry-max",
                     "ha-mode",
                     "ha-params",
                     "ha-sync-mode");
@@ -46,10 +42,6 @@ public final class PolicyRules {
     static {
         register("alternate-exchange", ArgumentValidators::string, "alternate exchange name");
         register("consumer-timeout", ArgumentValidators::notNegative, "consumer timeout");
-        register(
-                "consumer-disconnected-timeout",
-                ArgumentValidators::notNegative,
-                "consumer disconnected timeout");
         register("dead-letter-exchange", ArgumentValidators::string, "dead letter exchange name");
         register("dead-letter-routing-key", ArgumentValidators::string, "dead letter routing key");
         register(
@@ -93,13 +85,9 @@ public final class PolicyRules {
                 ArgumentValidators.oneOf("", "client-local", "balanced", "random", "least-leaders"),
                 "queue leader locator value");
         // Any value is accepted, so that existing definitions can be imported. Mirroring is
-        // implied; see IgnoredSettings for the features that are missing.
+        // implied, and federation has no upstream to select, because upstreams are rejected.
         List.of(
                         "queue-master-locator",
-                        "member-placement-tag",
-                        "delayed-retry-type",
-                        "delayed-retry-min",
-                        "delayed-retry-max",
                         "ha-mode",
                         "ha-params",
                         "ha-sync-mode",

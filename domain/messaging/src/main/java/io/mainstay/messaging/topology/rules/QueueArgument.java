@@ -81,13 +81,13 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         // RabbitMQ limits this to quorum queues since 4.3; earlier versions accept it for all
         // types. Stream consumers never time out.
         register("x-consumer-timeout", ALL, ArgumentValidators::notNegative);
-        register("x-consumer-disconnected-timeout", QUORUM, ArgumentValidators::notNegative);
+        register("x-consumer-disconnected-timeout", QUORUM, ArgumentValidators::unsupported);
         register("x-quorum-initial-group-size", QUORUM, ArgumentValidators::positive);
-        register("x-member-placement-tag", QUORUM, ArgumentValidators::string);
+        register("x-member-placement-tag", QUORUM, ArgumentValidators::unsupported);
         register("x-delivery-limit", QUORUM, ArgumentValidators::integer);
-        register("x-delayed-retry-type", QUORUM, ArgumentValidators::acceptAny);
-        register("x-delayed-retry-min", QUORUM, ArgumentValidators::acceptAny);
-        register("x-delayed-retry-max", QUORUM, ArgumentValidators::acceptAny);
+        register("x-delayed-retry-type", QUORUM, ArgumentValidators::unsupported);
+        register("x-delayed-retry-min", QUORUM, ArgumentValidators::unsupported);
+        register("x-delayed-retry-max", QUORUM, ArgumentValidators::unsupported);
         register("x-max-age", STREAM, ArgumentValidators::maxAge);
         register("x-stream-max-segment-size-bytes", STREAM, ArgumentValidators::notNegative);
         register("x-stream-filter-size-bytes", STREAM, ArgumentValidators::notNegative);

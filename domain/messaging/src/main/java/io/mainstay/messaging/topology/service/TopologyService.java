@@ -27,7 +27,6 @@ import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleRepli
 import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
-import io.mainstay.messaging.topology.rules.IgnoredSettings;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.QueueTierRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
@@ -36,8 +35,6 @@ import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.messaging.topology.state.TopologyRejections;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Objects;
@@ -51,8 +48,6 @@ import java.util.function.Supplier;
 /// Implements [Topology] (virtual hosts, exchanges, queues and bindings) on the state machine in
 /// `meta`, the cluster's metadata raft group.
 public final class TopologyService implements Topology {
-
-    private static final Logger LOG = LoggerFactory.getLogger(TopologyService.class);
 
     /// The maximum number of failed exclusive-queue cleanups that are retried each time a
     /// connection closes.
@@ -191,19 +186,7 @@ public final class TopologyService implements Topology {
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }
-        return admission
-                .admit(change, view(), propose)
-                .thenApply(outcome -> warnOfIgnoredSettings(change, outcome));
-    }
-
-    private static Result<TopologyUpdate> warnOfIgnoredSettings(
-            TopologyChange change, Result<TopologyUpdate> outcome) {
-        if (outcome instanceof Result.Applied(TopologyUpdate update)
-                && update.changed()
-                && IgnoredSettings.warningFor(change) instanceof String warning) {
-            LOG.warn("{}", warning);
-        }
-        return outcome;
+        return admission.admit(change, view(), propose);
     }
 
     private CompletableFuture<Result<TopologyUpdate>> proposeValid(TopologyChange change) {

@@ -19,6 +19,8 @@ import io.mainstay.messaging.message.FieldValue;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 class QueueRulesTest {
 
     private static void assertValid(FieldTable arguments) {
@@ -68,6 +70,25 @@ class QueueRulesTest {
         assertInvalid("x-queue-type", 1, "{unacceptable_type,signedint}");
         assertValid(table("x-overflow", "reject-publish-dlx"));
         assertValid(table("x-queue-type", ""));
+    }
+
+    @Test
+    void settingsOfMissingFeaturesAreRejectedByName() {
+        for (String key :
+                List.of(
+                        "delayed-retry-type",
+                        "delayed-retry-min",
+                        "delayed-retry-max",
+                        "consumer-disconnected-timeout",
+                        "member-placement-tag")) {
+            assertInvalid(
+                    table("x-queue-type", "quorum").with("x-" + key, 1),
+                    "x-" + key,
+                    "\"not supported by Mainstay\"");
+            var policy =
+                    new TopologyChange.PutPolicy("/", "p", ".*", "all", 0, table(key, 1), false);
+            assertThat(TopologyChangeRules.validate(policy).message()).contains(key);
+        }
     }
 
     @Test
