@@ -7,7 +7,13 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
+import io.mainstay.client.ClientOptions;
 import io.mainstay.client.Credentials;
+import io.mainstay.client.Instance;
+import io.mainstay.client.MainstayClient;
+import io.mainstay.client.Registration;
+import io.mainstay.client.ServiceView;
+import io.mainstay.client.Subscription;
 import io.mainstay.client.call.CallPolicies;
 import io.mainstay.client.lock.HeldLock;
 import io.mainstay.client.lock.IdGenerator;
@@ -37,10 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Uses the client libraries and the commands of the guide to locks at their documented limits.
@@ -264,6 +272,51 @@ class ClientLimitsTest {
                         URI.create(node.httpUrl()), Credentials.NONE, Duration.ofMillis(100))) {
             Conditions.await("the policy", TIMEOUT, () -> policies.of("payments").retries() == 2);
             assertThat(policies.of("payments").methods()).containsExactly("GET");
+        }
+    }
+
+    @Test
+    void registryClientTakesAllItsInstancesAndSubscriptions() throws Exception {
+        ClientOptions options =
+                ClientOptions.builder().addresses("127.0.0.1:" + node.grpcPort()).build();
+        try (MainstayClient client = MainstayClient.connect(options);
+                MainstayClient later = MainstayClient.connect(options)) {
+            List<Registration> registrations = new ArrayList<>();
+            for (int i = 0; i < 1_000; i++) {
+                String value = "m".repeat(i == 0 ? 63 << 10 : 8 << 10);
+                registrations.add(
+                        client.register(
+                                Instance.of("service-0", "i" + i, "127.0.0.1", 1 + i)
+                                        .metadata("key", value)
+                                        .build()));
+            }
+            for (Registration registration : registrations) {
+                registration.acknowledged().get(1, TimeUnit.MINUTES);
+            }
+            assertThatThrownBy(
+                            () ->
+                                    client.register(
+                                                    Instance.of(
+                                                                    "service-0",
+                                                                    "one-more",
+                                                                    "127.0.0.1",
+                                                                    1)
+                                                            .build())
+                                            .acknowledged()
+                                            .get(1, TimeUnit.MINUTES))
+                    .hasMessageContaining("1000");
+
+            Subscription large = later.subscribe("service-0");
+            for (int i = 1; i < 1_000; i++) {
+                later.subscribe("service-" + i);
+            }
+            Conditions.await(
+                    "all views",
+                    Duration.ofMinutes(1),
+                    () -> later.views().stream().filter(ServiceView::live).count() == 1_000);
+            assertThat(large.view().up())
+                    .hasSize(1_000)
+                    .anyMatch(instance -> instance.metadata().get("key").length() == 63 << 10);
         }
     }
 

@@ -25,12 +25,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /// The client libraries and `mainstay lock` keep working while each node in turn is killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ClientFailoverTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /// The command that holds a lock in each round.
+    private static final List<String> RECIPES = List.of("lock", "elect", "semaphore --of 1");
 
     @TempDir Path directory;
 
@@ -42,14 +46,24 @@ class ClientFailoverTest {
                 cluster.awaitHealth();
                 NodeProcess victim = cluster.nodes().get(round);
                 NodeProcess survivor = cluster.nodes().get((round + 1) % 3);
-                killAndCall(victim, survivor, service, "round-" + round);
+                killAndCall(victim, survivor, service, "round-" + round, RECIPES.get(round));
                 victim.restart();
             }
         }
     }
 
+    private static String[] command(String recipe, String name, String... program) {
+        String options = " cli-" + name + " --session 30 --";
+        return Stream.concat(Stream.of((recipe + options).split(" ")), Stream.of(program))
+                .toArray(String[]::new);
+    }
+
     private void killAndCall(
-            NodeProcess victim, NodeProcess survivor, FakeBranchService service, String name)
+            NodeProcess victim,
+            NodeProcess survivor,
+            FakeBranchService service,
+            String name,
+            String recipe)
             throws Exception {
         List<URI> nodes = List.of(URI.create(victim.httpUrl()), URI.create(survivor.httpUrl()));
         Duration session = Duration.ofSeconds(30);
@@ -64,33 +78,24 @@ class ClientFailoverTest {
             old.cache(name, TIMEOUT).get("key", () -> "old");
             IdGenerator ids = IdGenerator.of(nodes, Credentials.NONE);
             long before = ids.next();
+            String hold =
+                    "touch \"$0\"; for n in $(seq 600); do [ -e \"$1\" ] && exit 3; sleep 0.2; done";
             var holder =
                     threads.submit(
                             () ->
                                     cli.run(
-                                            "lock",
-                                            "cli-" + name,
-                                            "--session",
-                                            "30",
-                                            "--",
-                                            "sh",
-                                            "-c",
-                                            "touch \"$0\"; for n in $(seq 600); do [ -e \"$1\" ] && exit 3; sleep 0.2; done",
-                                            started.toString(),
-                                            end.toString()));
+                                            command(
+                                                    recipe,
+                                                    name,
+                                                    "sh",
+                                                    "-c",
+                                                    hold,
+                                                    started.toString(),
+                                                    end.toString())));
             Conditions.await("the program", TIMEOUT, () -> Files.exists(started));
             var waiter =
                     threads.submit(
-                            () ->
-                                    cli.run(
-                                            "lock",
-                                            "cli-" + name,
-                                            "--session",
-                                            "30",
-                                            "--",
-                                            "test",
-                                            "-e",
-                                            end.toString()));
+                            () -> cli.run(command(recipe, name, "test", "-e", end.toString())));
             Conditions.await(
                     "the waiter",
                     TIMEOUT,

@@ -47,6 +47,14 @@ final class NacosContent implements ReleasedData.Content {
         String token = login(api);
         assertThat(api.ok("GET /v1/cs/configs group=SHOP dataId=" + part + ".yaml" + token))
                 .isEqualTo("size: 2 # 上限");
+        assertThat(
+                        api.ok(
+                                "GET /v1/cs/configs tenant=default group=SHOP dataId="
+                                        + part
+                                        + ".yaml"
+                                        + token))
+                .as("the alias of the namespace public")
+                .isEqualTo("size: 2 # 上限");
         String document = "documents/SHOP/" + part + ".yaml";
         assertThat(clients.get(document).toString()).contains("limits", "canary", "z1", "size: 3");
         assertThat(
