@@ -141,6 +141,7 @@ public record RpcMethod<Q, A>(
         public static final int TOPIC_DESCRIBE_GROUPS = 236;
         public static final int GATEWAY_STATS = 237;
         public static final int GATEWAY_RATE_LIMITS = 261;
+        public static final int GATEWAY_RATE_USAGE = 262;
         public static final int NODE_USAGE = 238;
         public static final int OBJECT_STORE_PROBE = 239;
         public static final int ACCEPT_DAMAGE = 240;

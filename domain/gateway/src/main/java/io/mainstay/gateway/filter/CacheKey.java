@@ -53,6 +53,13 @@ public final class CacheKey {
     /// @param vary the header names in the response's `Vary`
     public String text(List<String> vary) {
         Set<String> names = new TreeSet<>(List.of("authorization", "cookie"));
+        for (HeaderFields headers : List.of(originalHeaders, filteredHeaders)) {
+            for (int i = 0; i < headers.size(); i++) {
+                if (RequestIdentity.isCredential(headers.name(i))) {
+                    names.add(headers.name(i).toLowerCase(Locale.ROOT));
+                }
+            }
+        }
         vary.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
         StringBuilder key = new StringBuilder(address).append('\n').append(callers);
         for (String name : names) {

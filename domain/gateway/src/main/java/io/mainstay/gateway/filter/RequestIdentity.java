@@ -77,7 +77,8 @@ record RequestIdentity(String scope, String otherFields) {
                 String.join("", otherFields));
     }
 
-    private static boolean isCredential(String name) {
+    /// Whether a header or cookie is named like a credential.
+    static boolean isCredential(String name) {
         return CREDENTIAL.matcher(name).find() && !NO_CREDENTIAL.matcher(name).find();
     }
 }

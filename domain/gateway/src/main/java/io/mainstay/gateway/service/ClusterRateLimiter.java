@@ -24,15 +24,15 @@ import java.util.function.IntSupplier;
 ///
 /// Another node has one call in flight, for all requests that waited when it began. It remembers
 /// each key's usage from the response, and sends it with the key's next request. So it rejects a
-/// flood without a call, continues from the cluster's count while there is no leader, and a new leader
-/// takes over the counts. Thread-safe.
+/// flood without a call. The [UsageReplicator] lets a new leader take over the counts, and a node without
+/// one continue from them. Thread-safe.
 final class ClusterRateLimiter implements SharedRateLimiter {
 
     private static final long TIMEOUT_MS = 1_000;
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
 
     /// Keeps a call within [PeerRpc#MAX_BYTES].
-    private static final int MAX_BATCH = 2_000;
+    static final int MAX_BATCH = 2_000;
 
     @Encoded
     record Request(String key, RateLimit limit, Usage known) {}
@@ -50,6 +50,7 @@ final class ClusterRateLimiter implements SharedRateLimiter {
     private record Waiter(String key, RateLimit limit, CompletableFuture<Outcome> outcome) {}
 
     private final LocalRateLimiter counts;
+    private final UsageReplicator replicator;
     private final PeerRpc rpc;
     private final IntSupplier leader;
     private final FeatureGate features;
@@ -64,6 +65,7 @@ final class ClusterRateLimiter implements SharedRateLimiter {
     /// @param leader returns the node that leads `meta`, or -1
     ClusterRateLimiter(PeerRpc rpc, IntSupplier leader, FeatureGate features, Clock clock) {
         this.counts = new LocalRateLimiter(clock);
+        this.replicator = new UsageReplicator(counts, rpc);
         this.rpc = rpc;
         this.leader = leader;
         this.features = features;
@@ -73,9 +75,24 @@ final class ClusterRateLimiter implements SharedRateLimiter {
                 (_, requests, done) -> done.accept(requests.stream().map(this::count).toList()));
     }
 
+    /// Call every [UsageReplicator#INTERVAL], from one thread.
+    void tick() {
+        if (features.isEnabled(Feature.SHARED_RATE_LIMITS)) {
+            replicator.tick();
+        }
+    }
+
+    private Decision countHere(String key, RateLimit limit) {
+        Decision decision = counts.take(key, limit);
+        if (decision.allowed() && features.isEnabled(Feature.SHARED_RATE_LIMITS)) {
+            replicator.onCounted(key, limit);
+        }
+        return decision;
+    }
+
     private Response count(Request request) {
         counts.merge(request.key, request.limit, request.known, TIMEOUT_NANOS);
-        Decision decision = counts.take(request.key, request.limit);
+        Decision decision = countHere(request.key, request.limit);
         return new Response(decision, counts.usage(request.key, request.limit));
     }
 
@@ -83,7 +100,7 @@ final class ClusterRateLimiter implements SharedRateLimiter {
     public CompletableFuture<Outcome> take(String key, RateLimit limit) {
         int node = leader.getAsInt();
         if (node == rpc.transport().self()) {
-            return CompletableFuture.completedFuture(new Outcome(counts.take(key, limit), false));
+            return CompletableFuture.completedFuture(new Outcome(countHere(key, limit), false));
         }
         if (node < 0) {
             return CompletableFuture.completedFuture(decideAlone(key, limit));
@@ -108,7 +125,7 @@ final class ClusterRateLimiter implements SharedRateLimiter {
 
     /// Until the upgrade is finalized, the leader may be a node that keeps no counts.
     private Outcome decideAlone(String key, RateLimit limit) {
-        return new Outcome(counts.take(key, limit), features.isEnabled(Feature.SHARED_RATE_LIMITS));
+        return new Outcome(countHere(key, limit), features.isEnabled(Feature.SHARED_RATE_LIMITS));
     }
 
     private synchronized List<Waiter> takeWaiting(int max) {

@@ -117,14 +117,14 @@ public final class GatewayDomain implements Domain {
         service = started;
         context.services().register(Gateway.class, started);
         RaftGroup meta = groups.meta();
-        context.services()
-                .register(
-                        SharedRateLimiter.class,
-                        new ClusterRateLimiter(
-                                context.services().get(PeerRpc.class),
-                                meta::liveLeader,
-                                context.placement(),
-                                context.platform().clock()));
+        ClusterRateLimiter limiter =
+                new ClusterRateLimiter(
+                        context.services().get(PeerRpc.class),
+                        meta::liveLeader,
+                        context.placement(),
+                        context.platform().clock());
+        context.services().register(SharedRateLimiter.class, limiter);
+        context.services().get(ServiceRuntime.class).every(UsageReplicator.INTERVAL, limiter::tick);
         GatewayStatsService stats =
                 new GatewayStatsService(
                         started::router,

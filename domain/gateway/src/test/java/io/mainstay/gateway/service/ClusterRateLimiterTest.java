@@ -42,6 +42,8 @@ class ClusterRateLimiterTest {
     private static final RateLimit FIVE_AN_HOUR = new RateLimit.SlidingWindow(5, 3_600_000);
     private static final RateLimit FIVE_THEN_ONE_A_MINUTE = new RateLimit.TokenBucket(1, 330, 60);
 
+    static final List<RateLimit> LASTING_LIMITS = List.of(FIVE_AN_HOUR, FIVE_THEN_ONE_A_MINUTE);
+
     private record Event(long atMs, Runnable action) {}
 
     private final Random random = new Random(7);
@@ -53,7 +55,8 @@ class ClusterRateLimiterTest {
     private int unreachable;
     private int calls;
     private int level = FormatLevel.NEWEST;
-    private final List<ClusterRateLimiter> nodes = Stream.of(1, 2, 3).map(this::start).toList();
+    private final List<ClusterRateLimiter> nodes =
+            new ArrayList<>(Stream.of(1, 2, 3).map(this::start).toList());
 
     private Clock clock(long offsetMs) {
         return new Clock() {
@@ -169,6 +172,22 @@ class ClusterRateLimiterTest {
             leader = 3;
             assertThat(allowedOf(1, 2, limit) + allowedOf(9, 3, limit)).isEqualTo(2);
         }
+    }
+
+    @ParameterizedTest
+    @FieldSource("LASTING_LIMITS")
+    void usedUpLimitOutlivesARestartOfEachNodeInTurn(RateLimit limit) {
+        assertThat(allowedOf(9, 1, limit)).isEqualTo(5);
+        for (int node = 1; node <= 3; node++) {
+            for (int tick = 0; tick < 2; tick++) {
+                nodes.forEach(ClusterRateLimiter::tick);
+                run();
+            }
+            leader = node % 3 + 1;
+            nodes.set(node - 1, start(node));
+        }
+        assertThat(allowedOf(9, 1, limit) + allowedOf(9, 2, limit) + allowedOf(9, 3, limit))
+                .isZero();
     }
 
     @Test

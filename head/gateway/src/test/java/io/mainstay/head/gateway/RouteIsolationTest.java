@@ -128,6 +128,18 @@ class RouteIsolationTest {
     }
 
     @Test
+    void aCachedResponseBelongsToTheCredentialsThatOnlyTheServiceChecks() throws IOException {
+        route("/**", "LocalResponseCache=1h");
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(get("/me", "X-User: ann")).isEqualTo("/me ann");
+            assertThat(get("/me", "X-User: bob")).isEqualTo("/me bob");
+            assertThat(get("/me")).isEqualTo("/me");
+        }
+        assertThat(service.heads()).hasSize(3);
+    }
+
+    @Test
     void aRouteMatchesOnConnectionUpgrade() throws IOException {
         load(
                 "spring.cloud.gateway.routes: [{uri: '${S}', predicates: ['Header=Connection, Upgrade']}]");
