@@ -77,6 +77,8 @@ class LargeScriptTest {
                 for (int attempt = 0; attempt < 3; attempt++) {
                     assertThatThrownBy(() -> redis.eval(PROMOTE, KEYS, List.of("2")))
                             .hasMessageContaining("had no effect");
+                    // Laravel runs the same script for its reserved jobs next.
+                    redis.eval(PROMOTE, List.of("reserved", KEYS.getLast()), List.of("2"));
                 }
                 Conditions.await("the problem", TIMEOUT, () -> isReported(node));
                 redis.eval(PROMOTE, KEYS, List.of("0"));
