@@ -321,6 +321,17 @@ class ClientLimitsTest {
     }
 
     @Test
+    void namesAndValuesThatCannotBeStoredAreRejected() {
+        assertThatThrownBy(() -> locks.count("n".repeat(201), 1)).hasMessageStartingWith("400");
+        assertThatThrownBy(() -> locks.count("\ud83d", 1)).hasMessageContaining("surrogate");
+        assertThatThrownBy(
+                        () ->
+                                locks.cache("halves", Duration.ofMinutes(1))
+                                        .get("key", () -> "ab\ud83d"))
+                .hasMessageContaining("surrogate");
+    }
+
+    @Test
     void commandsTakeTheSameLimits() throws Exception {
         InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
         assertThat(

@@ -97,6 +97,22 @@ class LockCommandTest {
     }
 
     @Test
+    void childrenEndBeforeAPausedCommandLosesTheLock() throws Exception {
+        Process command = holder("").process();
+        try {
+            assertThat(
+                            new ProcessBuilder("sh", "-c", "kill -STOP " + command.pid())
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            assertThat(cli(null, "lock", "report", "--", "true").await().exitCode()).isZero();
+            assertThat(isWorking()).isFalse();
+        } finally {
+            command.destroyForcibly();
+        }
+    }
+
+    @Test
     void childThatIgnoresSigtermIsKilledWhenTheLockIsLost() throws Exception {
         CliRunner.RunningCommand command = holder("");
         assertThat(isWorking()).isTrue();
@@ -111,9 +127,11 @@ class LockCommandTest {
         Path keys =
                 Files.write(
                         directory.resolve("keys"),
-                        IntStream.range(0, 10_000).mapToObj(i -> "k".repeat(300) + i).toList());
+                        IntStream.range(0, 10_000)
+                                .mapToObj(i -> "k".repeat(300) + i + " ")
+                                .toList());
         assertThat(cli(keys, "filter", "add", "urls").await().exitCode()).isZero();
-        assertThat(cli(null, "filter", "has", "urls", "k".repeat(300) + 9_999).await().exitCode())
+        assertThat(cli(null, "filter", "has", "urls", "k".repeat(300) + "9999 ").await().exitCode())
                 .isZero();
     }
 }

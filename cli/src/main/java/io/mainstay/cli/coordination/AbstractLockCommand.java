@@ -64,7 +64,7 @@ abstract class AbstractLockCommand extends AdminCommand {
     private int run(CliLockSession lock, long token) {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("MAINSTAY_TOKEN_OF_LOCK", Long.toString(token));
-        try (ProcessTree processes = new ProcessTree(builder)) {
+        try (ProcessTree processes = new ProcessTree(builder, lock::lastSafeNanos)) {
             return await(lock, processes);
         } catch (IOException cause) {
             throw new CliException(

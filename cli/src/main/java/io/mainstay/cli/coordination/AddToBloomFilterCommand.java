@@ -64,7 +64,7 @@ final class AddToBloomFilterCommand extends AdminCommand {
                 int chars = 0;
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (!line.isBlank()) {
-                        batch.add(line.strip());
+                        batch.add(line);
                         chars += line.length();
                     }
                     if (batch.size() == BATCH_SIZE || chars >= BATCH_CHARS) {

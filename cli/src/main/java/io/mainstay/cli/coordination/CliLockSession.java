@@ -117,6 +117,13 @@ final class CliLockSession implements AutoCloseable {
         return Duration.ofMillis(sessionTimeoutMs * (100L - DEADLINE_PERCENT_OF_TIMEOUT) / 200);
     }
 
+    /// Returns the middle between the end of the grace period and the session's earliest expiry.
+    long lastSafeNanos() {
+        return lastRenewedNanos
+                + TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs)
+                - gracePeriod().toNanos() / 2;
+    }
+
     /// Waits until [#close] has returned.
     void awaitClose() {
         released.join();

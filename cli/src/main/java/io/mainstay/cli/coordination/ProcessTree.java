@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /// A program and all processes that it starts. Thread-safe.
@@ -23,12 +25,28 @@ final class ProcessTree implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Path PROC = Path.of("/proc");
 
-    /// Kills the processes on the last line of its input when that ends, because this JVM was killed.
+    /// Reads lines with a number of seconds and process ids. Kills the last line's processes when that
+    /// time passes, because this JVM is paused, or when its input ends, because this JVM was killed.
     private static final String WATCHDOG =
-            "trap '' HUP INT TERM; while read -r line; do pids=$line; done; [ -z \"$pids\" ] || kill -KILL $pids";
+            """
+            trap '' HUP INT TERM
+            while read -r seconds ids; do
+                pids=$ids
+                [ -z "$timer" ] || kill -USR1 $timer
+                (trap 'kill -KILL $!; exit' USR1; sleep $seconds & wait $! && kill -KILL $pids) &
+                timer=$!
+            done
+            [ -z "$pids" ] || kill -KILL $pids
+            kill -USR1 $timer
+            """;
+
+    /// Leaves this process group where that is possible, because a signal may go to the whole group.
+    private static final String DETACH =
+            "command -v setsid && exec setsid sh -c \"$0\"; eval \"$0\"";
 
     private final Process program;
     private final String marker;
+    private final LongSupplier deadlineNanos;
 
     // Guarded by this.
     private final Set<ProcessHandle> running = new HashSet<>();
@@ -37,9 +55,13 @@ final class ProcessTree implements AutoCloseable {
     private Set<ProcessHandle> unrelated;
 
     private @Nullable OutputStream watchdog;
+    private long sentDeadlineNanos;
 
     /// Starts the program.
-    ProcessTree(ProcessBuilder builder) throws IOException {
+    ///
+    /// @param deadlineNanos returns when no process may run any more; it moves forward
+    ProcessTree(ProcessBuilder builder, LongSupplier deadlineNanos) throws IOException {
+        this.deadlineNanos = deadlineNanos;
         // Unique, so that nested commands keep theirs. A node would read MAINSTAY_* as a setting.
         marker = "HELD_MAINSTAY_LOCK_" + UUID.randomUUID().toString().replace("-", "");
         builder.environment().put(marker, "1");
@@ -52,7 +74,7 @@ final class ProcessTree implements AutoCloseable {
 
     private static @Nullable OutputStream startWatchdog() {
         try {
-            return new ProcessBuilder("sh", "-c", WATCHDOG)
+            return new ProcessBuilder("sh", "-c", DETACH, WATCHDOG)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start()
@@ -129,7 +151,7 @@ final class ProcessTree implements AutoCloseable {
             }
         }
         unrelated = others;
-        if (!running.equals(before)) {
+        if (!running.equals(before) || deadlineNanos.getAsLong() != sentDeadlineNanos) {
             notifyWatchdog();
         }
         return Set.copyOf(running);
@@ -159,8 +181,12 @@ final class ProcessTree implements AutoCloseable {
         if (watchdog != null) {
             String pids =
                     running.stream().map(each -> each.pid() + " ").collect(Collectors.joining());
+            sentDeadlineNanos = deadlineNanos.getAsLong();
+            double seconds = Math.max(0, sentDeadlineNanos - System.nanoTime()) / 1e9;
             try {
-                watchdog.write((pids + "\n").getBytes(StandardCharsets.US_ASCII));
+                watchdog.write(
+                        String.format(Locale.ROOT, "%.2f %s\n", seconds, pids)
+                                .getBytes(StandardCharsets.US_ASCII));
                 watchdog.flush();
             } catch (IOException ended) {
                 watchdog = null;

@@ -68,12 +68,22 @@ final class CoordinationApiClient {
 
     /// URL-encodes a name as one path segment.
     static String encodeSegment(String name) {
-        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        return URLEncoder.encode(requireWellFormed(name), StandardCharsets.UTF_8)
+                .replace("+", "%20");
     }
 
     /// Encodes a request body.
     static String json(Map<String, ? extends @Nullable Object> fields) {
-        return JSON.toJson(fields);
+        return requireWellFormed(JSON.toJson(fields));
+    }
+
+    /// UTF-8 would turn half of a surrogate pair into `?`, and so merge different names.
+    private static String requireWellFormed(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException(
+                    "The text has half of a surrogate pair, which UTF-8 cannot encode");
+        }
+        return text;
     }
 
     /// @param status the HTTP status; 0 if the node did not respond

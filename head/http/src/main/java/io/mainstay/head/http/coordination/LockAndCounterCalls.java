@@ -343,7 +343,14 @@ final class LockAndCounterCalls {
                     int delta = body.add();
                     int min = body.least();
                     String name = request.pathParam(0);
-                    if (min == UNBOUNDED) {
+                    if (!LockRequest.isValidName(name)) {
+                        request.respondError(
+                                400,
+                                "INVALID",
+                                "invalid counter name: it must have 1 to %d characters, and no control characters"
+                                        .formatted(LockRequest.MAX_NAME_CHARS),
+                                "");
+                    } else if (min == UNBOUNDED) {
                         coordination
                                 .locks()
                                 .addToCounter(
