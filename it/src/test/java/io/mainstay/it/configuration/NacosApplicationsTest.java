@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 /// Runs Spring Cloud Alibaba, Dubbo, Sentinel and Seata against the Nacos port of a node process.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class NacosApplicationsTest {
+    private static final String GREETER = "io.mainstay.peer.nacos.DubboGreetings___Greeter";
+
     @TempDir static Path directory;
     private static NodeProcess node;
     private static DocumentPublisher documents;
@@ -130,6 +132,18 @@ class NacosApplicationsTest {
                                         .status())
                         .isBetween(200, 201);
             }
+            String documents = secured.httpUrl() + "/api/v1/documents/";
+            String mapping = documents + "mapping/" + GREETER;
+            assertThat(
+                            TestHttp.call(
+                                            "PUT",
+                                            mapping,
+                                            "{\"content\":\"imported\"}",
+                                            "application/json",
+                                            "Authorization",
+                                            root)
+                                    .status())
+                    .isBetween(200, 201);
             String address = secured.nacosAddress() + "?username=SERVICE&password=a-long-password";
             SpringProgram one =
                     launch(
@@ -146,7 +160,8 @@ class NacosApplicationsTest {
             callers.forEach(caller -> awaitLatest(caller, "providers", "[one]"));
             secured.kill();
             secured.restart();
-            launch("DubboGreetings", address, "provide", "two", "" + ReservedPorts.reserve());
+            int secondPort = ReservedPorts.reserve();
+            launch("DubboGreetings", address, "provide", "two", "" + secondPort);
             for (SpringProgram caller : callers) {
                 awaitLatest(caller, "providers", "[one, two]");
                 assertThat(
@@ -156,6 +171,28 @@ class NacosApplicationsTest {
             }
             one.process().kill();
             callers.forEach(caller -> awaitLatest(caller, "providers", "[two]"));
+            assertThat(
+                            TestHttp.call(
+                                            "GET",
+                                            mapping,
+                                            "",
+                                            "application/json",
+                                            "Authorization",
+                                            root)
+                                    .body())
+                    .contains("imported,greeter");
+            assertThat(
+                            TestHttp.call(
+                                            "GET",
+                                            documents + "dubbo/" + GREETER + ":::provider:greeter",
+                                            "",
+                                            "application/json",
+                                            "Authorization",
+                                            root)
+                                    .body())
+                    .as("the description, which the second provider has replaced")
+                    .contains("" + secondPort);
+            assertThat(secured.process().log()).doesNotContain("OPERATE on document");
         }
     }
 

@@ -7,32 +7,16 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// Maps requests for documents to the [Authorizer], for every protocol. Thread-safe.
 ///
-/// An application may not change the configuration of others. It writes only what Dubbo publishes at
-/// startup, and the groups that the operator has opened.
+/// An application may not change the configuration of others. It writes the groups that the operator
+/// has opened. Elsewhere it only publishes what Dubbo does at startup, and removes nothing.
 public final class DocumentPermissions {
-    private static final String JAVA_TYPE = "(?:[\\w$]++\\.)*+[A-Z][\\w$]*+";
-
-    /// The name in the group `mapping`, whose documents list the applications that provide an interface.
-    private static final Pattern DUBBO_MAPPING = Pattern.compile(JAVA_TYPE);
-
-    /// `interface:version:group:side:application`, in a group that the application chooses.
-    private static final Pattern DUBBO_INTERFACE =
-            Pattern.compile(JAVA_TYPE + ":[^:]*:[^:]*:(?:provider|consumer)(?::[^:]+){1,2}");
-
-    /// Dubbo stores an application's metadata in a group that is named after its digest.
-    private static final Pattern DUBBO_REVISION = Pattern.compile("[0-9a-f]{32}");
-
-    /// The names that Spring, Apollo and Nacos's clients load, and Dubbo's routing rules.
-    private static final Pattern CONFIGURATION =
-            Pattern.compile(
-                    ".*\\.(ya?ml|properties|json|xml|txt|html|toml|conf|cfg|ini|configurators|migration|\\w+-router)");
-
     private final Set<String> applicationGroups;
 
     /// @param applicationGroups further groups that applications may write; `*` for all
@@ -54,17 +38,29 @@ public final class DocumentPermissions {
     }
 
     private boolean isApplicationWritable(DocumentKey key) {
-        return applicationGroups.contains("*")
-                || applicationGroups.contains(key.group())
-                || isDubboMetadata(key);
+        return applicationGroups.contains("*") || applicationGroups.contains(key.group());
     }
 
-    private static boolean isDubboMetadata(DocumentKey key) {
-        return !CONFIGURATION.matcher(key.name()).matches()
-                && (DUBBO_INTERFACE.matcher(key.name()).matches()
-                        || DUBBO_REVISION.matcher(key.group()).matches()
-                        || (key.group().equals("mapping")
-                                && DUBBO_MAPPING.matcher(key.name()).matches()));
+    /// Returns whether the principal may publish under this name only with [#authorizeDubboPublish].
+    public boolean isLimitedToDubbo(Principal principal, DocumentKey key) {
+        return !isApplicationWritable(key)
+                && DubboDocuments.isName(key)
+                && !Authorizer.isAllowed(principal, Action.OPERATE, resource(key))
+                && Authorizer.isAllowed(principal, Action.WRITE, resource(key));
+    }
+
+    /// Decides on a draft of a principal that [#isLimitedToDubbo]. The caller must publish it on the
+    /// condition that `current` is still the main version.
+    public Decision authorizeDubboPublish(
+            Principal principal, DocumentDraft draft, @Nullable Document current) {
+        boolean isDubbos =
+                draft.gray() == null
+                        && DubboDocuments.isUpdate(
+                                draft.key(),
+                                current == null ? null : current.content().text(),
+                                draft.content().text());
+        return Authorizer.authorize(
+                principal, isDubbos ? Action.WRITE : Action.OPERATE, resource(draft.key()));
     }
 
     private static Resource resource(DocumentKey key) {

@@ -9,9 +9,12 @@ import io.mainstay.access.api.Role;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 class DocumentPermissionsTest {
+    private static final String REVISION = "0123456789abcdef0123456789abcdef";
+
     private final DocumentPermissions permissions =
             new DocumentPermissions(List.of("SENTINEL_GROUP"));
 
@@ -42,20 +45,55 @@ class DocumentPermissionsTest {
     }
 
     @Test
-    void applicationsWriteOnlyDubboMetadataAndOpenedGroups() {
+    void applicationsWriteFreelyOnlyInOpenedGroups() {
         assertThat(writers("DEFAULT_GROUP", "orders.yaml"))
                 .containsExactly(Role.ADMIN, Role.OPERATOR);
-        assertThat(writers("dubbo", "orders.condition-router")).doesNotContain(Role.SERVICE);
-        assertThat(writers("dubbo", "shop.Orders:1.0::provider:orders"))
-                .containsExactly(Role.ADMIN, Role.OPERATOR, Role.SERVICE);
-        assertThat(writers("mapping", "shop.Orders")).contains(Role.SERVICE);
-        assertThat(writers("0123456789abcdef0123456789abcdef", "orders")).contains(Role.SERVICE);
-        assertThat(writers("0123456789abcdef0123456789abcdef", "orders.yaml"))
-                .doesNotContain(Role.SERVICE);
-        assertThat(writers("mapping", "application.yml")).doesNotContain(Role.SERVICE);
-        assertThat(writers("DEFAULT_GROUP", "kafka:consumer:app.yml")).doesNotContain(Role.SERVICE);
-        assertThat(writers("DEFAULT_GROUP", "a:b:c:consumer:nginx.tmpl"))
-                .doesNotContain(Role.SERVICE);
+        assertThat(writers("mapping", "shop.Orders")).containsExactly(Role.ADMIN, Role.OPERATOR);
         assertThat(writers("SENTINEL_GROUP", "flow")).contains(Role.SERVICE);
+    }
+
+    private boolean isLimitedToDubbo(String group, String name) {
+        return permissions.isLimitedToDubbo(
+                new Principal("u", Role.SERVICE), new DocumentKey("team", group, name));
+    }
+
+    @Test
+    void onlyDubbosNamesHaveAnException() {
+        assertThat(isLimitedToDubbo("dubbo", "shop.Orders:1.0::provider:orders")).isTrue();
+        assertThat(isLimitedToDubbo("mapping", "shop.Orders")).isTrue();
+        assertThat(isLimitedToDubbo(REVISION, "orders")).isTrue();
+        assertThat(isLimitedToDubbo(REVISION, "orders.yaml")).isFalse();
+        assertThat(isLimitedToDubbo("dubbo", "orders.condition-router")).isFalse();
+        assertThat(isLimitedToDubbo("mapping", "application.yml")).isFalse();
+        assertThat(isLimitedToDubbo("DEFAULT_GROUP", "kafka:consumer:app.yml")).isFalse();
+        assertThat(isLimitedToDubbo("DEFAULT_GROUP", "a:b:c:consumer:nginx.tmpl")).isFalse();
+    }
+
+    @Test
+    void mappingIsOnlyExtended() {
+        DocumentKey key = new DocumentKey("team", "mapping", "shop.Orders");
+        assertThat(DubboDocuments.isUpdate(key, null, "orders")).isTrue();
+        assertThat(DubboDocuments.isUpdate(key, "orders, old\n", "orders, old\n,new")).isTrue();
+        assertThat(DubboDocuments.isUpdate(key, "orders", "orders2")).isFalse();
+        assertThat(DubboDocuments.isUpdate(key, "orders,old", "orders")).isFalse();
+        assertThat(DubboDocuments.isUpdate(key, "limit=1", "limit=1,new")).isFalse();
+        assertThat(DubboDocuments.isUpdate(key, null, "a,".repeat(100_000))).isTrue();
+    }
+
+    @Test
+    void descriptionReplacesOnlyADescription() {
+        Map.of(
+                        new DocumentKey("team", "dubbo", "shop.Orders:::provider:orders"),
+                        "{\"parameters\":{\"side\":\"provider\"}}",
+                        new DocumentKey("team", REVISION, "orders"),
+                        "{\"revision\":\"" + REVISION + "\"}")
+                .forEach(
+                        (key, json) -> {
+                            assertThat(DubboDocuments.isUpdate(key, null, json)).isTrue();
+                            assertThat(DubboDocuments.isUpdate(key, json + " ", json)).isTrue();
+                            assertThat(DubboDocuments.isUpdate(key, "{\"limit\":1}", json))
+                                    .isFalse();
+                            assertThat(DubboDocuments.isUpdate(key, json, "{}")).isFalse();
+                        });
     }
 }

@@ -42,6 +42,9 @@ final class ConfigOperations {
     private static final Pattern ILLEGAL_CHARACTER = Pattern.compile("[^\\p{L}\\p{N}_.:-]");
     private static final int MAX_PENDING_SCANS = 8;
 
+    /// Providers that start together rewrite the same documents.
+    private static final int MAX_DUBBO_ATTEMPTS = 50;
+
     private final Documents documents;
     private final Vertx vertx;
     private final Semaphore scans = new Semaphore(MAX_PENDING_SCANS);
@@ -165,7 +168,11 @@ final class ConfigOperations {
     /// @param attributes the fields other than the name and the content
     void publish(
             NacosCall call, NacosFields attributes, String betaIps, String casMd5, Runnable done) {
-        DocumentKey key = writableKey(call);
+        DocumentKey key = validKey(call);
+        boolean isLimitedToDubbo = documents.permissions().isLimitedToDubbo(call.principal(), key);
+        if (!isLimitedToDubbo) {
+            authorizeWrite(call, key);
+        }
         String text = call.fields().string("content");
         if (text.isBlank()) {
             throw NacosException.missing("content").withV1Body("caused: content is blank : ;");
@@ -182,7 +189,65 @@ final class ConfigOperations {
                                 casMd5.isBlank()
                                         ? Precondition.NONE
                                         : new Precondition.Md5OrAbsent(casMd5));
-        publish(call, draft, author(call, attributes), done);
+        if (isLimitedToDubbo) {
+            publishForDubbo(call, draft, author(call, attributes), MAX_DUBBO_ATTEMPTS, done);
+        } else {
+            publish(call, draft, author(call, attributes), done);
+        }
+    }
+
+    /// Replaces only the version that was authorized, and starts over if that has changed.
+    private void publishForDubbo(
+            NacosCall call,
+            DocumentDraft draft,
+            DocumentAuthor author,
+            int attempts,
+            Runnable done) {
+        readCurrent(
+                call,
+                reader -> {
+                    Document current = reader.find(draft.key());
+                    // A provider that has lost the race for a mapping must get a conflict, not a
+                    // denial.
+                    if (attempts == 0
+                            || (current != null
+                                    && draft.precondition()
+                                            instanceof Precondition.Md5OrAbsent(String md5)
+                                    && !current.md5().equals(md5))) {
+                        throw casFailure();
+                    }
+                    call.require(
+                            documents
+                                    .permissions()
+                                    .authorizeDubboPublish(call.principal(), draft, current),
+                            draft.key().namespace());
+                    documents.publish(
+                            draft.withPrecondition(
+                                    new Precondition.Revision(
+                                            current == null ? 0 : current.revision())),
+                            author,
+                            result -> {
+                                if (result.isRejectedAs(Result.Kind.CONFLICT)) {
+                                    call.execute(
+                                            () ->
+                                                    publishForDubbo(
+                                                            call,
+                                                            draft,
+                                                            author,
+                                                            attempts - 1,
+                                                            done));
+                                } else {
+                                    whenDone(call, _ -> done.run()).accept(result);
+                                }
+                            });
+                });
+    }
+
+    private static NacosException casFailure() {
+        return new NacosException(
+                        NacosException.Kind.CONFLICT,
+                        "Cas publish fail, server md5 may have changed.")
+                .withV1Body("false");
     }
 
     private void publish(
@@ -192,13 +257,7 @@ final class ConfigOperations {
                 author,
                 result -> {
                     if (result.isRejectedAs(Result.Kind.CONFLICT)) {
-                        call.execute(
-                                () ->
-                                        call.fail(
-                                                new NacosException(
-                                                                NacosException.Kind.CONFLICT,
-                                                                "Cas publish fail, server md5 may have changed.")
-                                                        .withV1Body("false")));
+                        call.execute(() -> call.fail(casFailure()));
                     } else {
                         whenDone(call, _ -> done.run()).accept(result);
                     }
