@@ -1,5 +1,7 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.messaging.message.FieldTable;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
@@ -37,6 +39,13 @@ public interface TopologyView {
             String user, String vhost, Operation operation, String resource) {
         return isPermitted(user, vhost, operation, resource)
                 && (!isMqttQueue(vhost, resource) || hasFullPermissions(user, vhost));
+    }
+
+    /// Returns whether a declaration makes a queue's messages readable as a Kafka topic. Like a dead
+    /// letter exchange, that needs the permission to read the queue.
+    default boolean createsTopicStream(String vhost, String queue, FieldTable arguments) {
+        return arguments.get("x-topic") != null
+                && !(vhost(vhost) instanceof VhostView found && found.queue(queue) != null);
     }
 
     default boolean isMqttQueue(String vhost, String name) {

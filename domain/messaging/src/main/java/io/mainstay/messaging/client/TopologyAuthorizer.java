@@ -98,6 +98,13 @@ public final class TopologyAuthorizer<E extends Exception> {
                     && !partner.equals(QueueView.JMS_COLOCATION)) {
                 permissions.checkQueue(Operation.READ, partner);
             }
+            if (client.services()
+                    .messaging()
+                    .topology()
+                    .view()
+                    .createsTopicStream(declare.vhost(), name, arguments)) {
+                permissions.checkQueue(Operation.READ, name);
+            }
             if (arguments.get("x-dead-letter-exchange") instanceof String exchange) {
                 permissions.checkQueue(Operation.READ, name);
                 permissions.checkExchange(Operation.WRITE, exchange);

@@ -20,6 +20,10 @@ final class ManagementPermissionChecks {
         if (arguments.get(QueueView.COLOCATE_WITH) instanceof String partner) {
             request.checkPermission(Operation.READ, partner);
         }
+        if (request.view()
+                .createsTopicStream(request.pathParam(ManagementRoute.VHOST), queue, arguments)) {
+            request.checkPermission(Operation.READ, queue);
+        }
         if (arguments.get(DEAD_LETTER_EXCHANGE) instanceof String exchange) {
             request.checkPermission(Operation.READ, queue);
             request.checkPermission(Operation.WRITE, exchange);

@@ -54,9 +54,11 @@ record ManagementUser(
                 principal.openVhost());
     }
 
-    /// A policy can move any queue's messages, so a bound user needs full permissions to change one.
+    /// A policy can move any queue's messages, so an OPERATOR or a bound user needs full permissions to change one. A user with RabbitMQ's tag `policymaker` has RabbitMQ's rule.
     void checkPolicyChange(TopologyView view, String vhost) throws ManagementApiException {
-        if (principal.isBound() && !operates(vhost) && !view.hasFullPermissions(name, vhost)) {
+        if ((principal.isBound() || principal.role() == Role.OPERATOR)
+                && !operates(vhost)
+                && !view.hasFullPermissions(name, vhost)) {
             AuditLog.denied(name, "change of a policy in vhost '" + vhost + "'", "no permission");
             throw ManagementApiException.notAuthorised(
                     "User needs '.*' to configure, write and read in order to change policies");

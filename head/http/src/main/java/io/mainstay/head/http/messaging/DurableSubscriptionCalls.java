@@ -7,7 +7,6 @@ import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.jms.DurableSubscription;
 import io.vertx.core.http.HttpMethod;
@@ -65,8 +64,8 @@ final class DurableSubscriptionCalls {
                         .orElse(null);
         if (queue == null) {
             MessagingCallSupport.respondNotFound(request, description);
-        } else if (BoundUserVhostGuard.of(request, messaging)
-                .authorize(vhost.name(), TopologyView.Operation.CONFIGURE, queue.name())) {
+        } else if (TopologyChangeGuard.of(request, messaging)
+                .authorizeConfigure(vhost.name(), queue.name())) {
             MessagingCallSupport.client(request, messaging)
                     .delete(
                             queue,

@@ -18,7 +18,6 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyUpdate;
-import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.api.VirtualTopics;
 import io.mainstay.messaging.client.RequestClient;
@@ -109,8 +108,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
     /// Runs the handler only if the caller may configure the queue or exchange that the path names.
     static VhostHandler ifConfigurable(VhostHandler handler) {
         return (request, messaging, vhost) -> {
-            if (BoundUserVhostGuard.of(request, messaging)
-                    .authorize(vhost.name(), Operation.CONFIGURE, request.pathParam(0))) {
+            if (TopologyChangeGuard.of(request, messaging)
+                    .authorizeConfigure(vhost.name(), request.pathParam(0))) {
                 handler.run(request, messaging, vhost);
             }
         };
@@ -242,7 +241,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             TopologyChange change,
             String description,
             String notFoundMessage) {
-        if (!BoundUserVhostGuard.of(request, messaging).authorizeChange(change)) {
+        if (!TopologyChangeGuard.of(request, messaging).authorizeChange(change)) {
             return;
         }
         var response =
@@ -253,7 +252,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                         ? VirtualTopics.change(
                                 messaging.topology(),
                                 change,
-                                BoundUserVhostGuard.of(request, messaging)::mayBind)
+                                TopologyChangeGuard.of(request, messaging)::mayBind)
                         : messaging.topology().changeIf(condition, change);
         var _ =
                 changed.thenAccept(

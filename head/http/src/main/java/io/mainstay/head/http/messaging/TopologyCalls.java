@@ -375,7 +375,7 @@ final class TopologyCalls {
             throws BadRequestException {
         String source = body.requiredString("source");
         String destination = body.requiredString("destination");
-        if (!BoundUserVhostGuard.of(request, messaging)
+        if (!TopologyChangeGuard.of(request, messaging)
                 .authorizeBinding(vhost.name(), source, destination)) {
             return;
         }
@@ -383,9 +383,7 @@ final class TopologyCalls {
         String key = body.string("routingKey", "");
         var arguments = AdminFieldTableJson.fromJson(body.object("arguments"));
         body.rejectUnknownFields();
-        if (bind && !VhostPermissionGuard.authorizeBind(request, messaging, vhost, source, key)) {
-            return;
-        }
+
         MessagingCallSupport.change(
                 request,
                 messaging,
@@ -399,7 +397,7 @@ final class TopologyCalls {
     }
 
     private static void putPolicy(AdminRequest request, Messaging messaging, VhostView vhost) {
-        if (!BoundUserVhostGuard.of(request, messaging).authorizeWholeVhost(vhost.name())) {
+        if (!TopologyChangeGuard.of(request, messaging).authorizePolicy(vhost.name(), false)) {
             return;
         }
         String name = request.pathParam(0);
@@ -437,7 +435,7 @@ final class TopologyCalls {
             @Default(text = "") String description, @Nullable String defaultQueueType) {}
 
     private static void putVhost(AdminRequest request, Messaging messaging) {
-        if (!BoundUserVhostGuard.of(request, messaging).authorizeWholeVhost(request.pathParam(0))) {
+        if (!TopologyChangeGuard.of(request, messaging).authorizeVhost(request.pathParam(0))) {
             return;
         }
         request.readBody(

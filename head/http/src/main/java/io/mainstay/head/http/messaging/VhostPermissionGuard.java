@@ -5,7 +5,6 @@ import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminRequest;
-import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicStreamGuard;
@@ -71,27 +70,5 @@ final class VhostPermissionGuard {
                 || request.authorize(
                         Action.WRITE,
                         new Resource(ResourceType.TOPIC, topic.namespace(), topic.name()));
-    }
-
-    /// Authorizes a binding, which copies an exchange's messages to a queue that the caller may be
-    /// able to read.
-    static boolean authorizeBind(
-            AdminRequest request, Messaging messaging, VhostView vhost, String source, String key) {
-        String user = request.principal().name();
-        TopologyView view = messaging.topology().view();
-        if (Authorizer.isClusterOperator(request.principal())) {
-            return true;
-        }
-        ExchangeView exchange = vhost.exchange(source);
-        boolean isTopic = exchange != null && exchange.routing() == ExchangeView.Routing.TOPIC;
-        if (view.isPermitted(user, vhost.name(), Operation.READ, source)
-                && (!isTopic
-                        || view.isTopicPermitted(
-                                user, vhost.name(), source, Operation.READ, key))) {
-            return true;
-        }
-        request.denyByAcl(
-                "read exchange '%s' in virtual host '%s'".formatted(source, vhost.name()));
-        return false;
     }
 }
