@@ -53,6 +53,9 @@ public final class StatusCommand extends AdminCommand {
 
     private static final String NETWORK_ACCESS = "users and open networks";
 
+    /// The value for a listener that is configured without logins, which no command closes.
+    public static final String NO_LOGIN = "everybody";
+
     /// Row labels for the JSON fields whose names are not the standard terms.
     private static final Map<String, String> ROW_LABELS =
             Map.of(
@@ -147,6 +150,13 @@ public final class StatusCommand extends AdminCommand {
                     "Open to some networks without credentials: "
                             + ruled
                             + ". 'mainstay access show' lists the networks.");
+        }
+        String unguarded = portsOpenTo(NO_LOGIN, access);
+        if (!unguarded.isEmpty()) {
+            lines.add(
+                    "Open to everybody, without credentials: "
+                            + unguarded
+                            + ". Use SASL_PLAINTEXT or SASL_SSL in kafka.listener-security to require them.");
         }
         return lines.toString();
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 @Command(
         name = "close",
         description =
-                "Requires authentication on the given listeners, and removes their network rules. Lists the connected clients that will be rejected first, and prompts for confirmation on a terminal.",
+                "Requires authentication on the given listeners, and removes their network rules. Lists the clients that will be rejected first, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay access close eureka --user root",

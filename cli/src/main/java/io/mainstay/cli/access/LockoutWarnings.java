@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.StatusCommand;
 import io.mainstay.cli.TextTable;
 import io.mainstay.common.outbound.IpNetwork;
 
@@ -74,8 +75,10 @@ public final class LockoutWarnings {
     /// @param ports the listeners that will require credentials
     /// @param warning empty if no client is affected
     /// @param openNetworks the network rules, which stay in effect; empty if there are none
-    public record Lockout(List<String> ports, String warning, String openNetworks) {
-        public static final Lockout NONE = new Lockout(List.of(), "", "");
+    /// @param withoutLogin the listeners that are configured without logins
+    public record Lockout(
+            List<String> ports, String warning, String openNetworks, List<String> withoutLogin) {
+        public static final Lockout NONE = new Lockout(List.of(), "", "", List.of());
     }
 
     /// Returns the effect of adding a user whose role is not CLIENT. That closes all listeners except
@@ -92,10 +95,13 @@ public final class LockoutWarnings {
             throw failure;
         }
         List<String> closing = new ArrayList<>();
+        List<String> withoutLogin = new ArrayList<>();
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
                     (port, audience) -> {
-                        if (!requiresUsers(audience)
+                        if (StatusCommand.NO_LOGIN.equals(audience)) {
+                            withoutLogin.add(TextTable.text(port));
+                        } else if (!requiresUsers(audience)
                                 && !CliJson.list(response, "keptOpen").contains(port)) {
                             closing.add("" + port);
                         }
@@ -105,7 +111,11 @@ public final class LockoutWarnings {
                 one ->
                         closing.contains(CliJson.member(one, "port"))
                                 && CliJson.list(one, "networks").isEmpty();
-        return new Lockout(closing, warning(response, closing, isRejected), openNetworks(response));
+        return new Lockout(
+                closing,
+                warning(response, closing, isRejected),
+                openNetworks(response),
+                withoutLogin);
     }
 
     private static String openNetworks(@Nullable Object response) {

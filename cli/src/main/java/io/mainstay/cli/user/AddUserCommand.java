@@ -97,7 +97,8 @@ final class AddUserCommand extends UserAdminCommand {
                         + (home == null ? "" : ", with home " + home)
                         + secretLine(response, "password", "Password")
                         + authenticationNotice(response, lockout.ports())
-                        + networkNotice(lockout));
+                        + networkNotice(lockout)
+                        + listenerNotice(lockout));
         return ExitCode.OK;
     }
 
@@ -119,5 +120,13 @@ final class AddUserCommand extends UserAdminCommand {
                 : "\nThese networks still need no credentials: "
                         + lockout.openNetworks()
                         + ". 'mainstay access close' closes them.";
+    }
+
+    private static String listenerNotice(LockoutWarnings.Lockout lockout) {
+        return lockout.withoutLogin().isEmpty() || lockout.ports().isEmpty()
+                ? ""
+                : "\nThese listeners still need no credentials: "
+                        + String.join(", ", lockout.withoutLogin())
+                        + ". See kafka.listener-security.";
     }
 }

@@ -15,6 +15,7 @@ import com.rabbitmq.client.Connection;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -28,9 +29,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /// Tests the changes of access that [MarkerTest] does not: opening, writing and reporting.
 class SafeDefaultsTest {
@@ -40,7 +47,16 @@ class SafeDefaultsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new SecuredNode(directory.resolve("data"), Map.of());
+        node =
+                new SecuredNode(
+                        directory.resolve("data"),
+                        Map.of(
+                                "kafka.listeners",
+                                "INSIDE://127.0.0.1:%d,OUTSIDE://127.0.0.1:%d"
+                                        .formatted(
+                                                ReservedPorts.reserve(), ReservedPorts.reserve()),
+                                "kafka.listener-security",
+                                "INSIDE:PLAINTEXT,OUTSIDE:SASL_PLAINTEXT"));
         node.createUser("operator", "OPERATOR");
         node.createUser("service", "SERVICE");
     }
@@ -205,5 +221,102 @@ class SafeDefaultsTest {
                 .isEqualTo(403);
         assertThat(node.asRoot("nacos", "GET", name, "")).isEqualTo("original");
         assertThat(node.asRoot("nacos", "GET", name + "&tenant=default", "")).isEqualTo("other");
+    }
+
+    @Test
+    void statusReportsAKafkaListenerWithoutLogins() throws Exception {
+        assertThat(cli("status"))
+                .contains("Open to everybody, without credentials: kafka.inside.")
+                .doesNotContain("credentials: kafka.outside");
+    }
+
+    @Test
+    void closeListsAClientThatHasDisconnected() throws Exception {
+        Map<String, String> polls =
+                Map.of(
+                        "eureka", "/eureka/apps",
+                        "consul", "/v1/catalog/services",
+                        "nacos", "/nacos/v1/cs/configs?dataId=a&group=b",
+                        "spring-config", "/shop/dev",
+                        "apollo", "/configs/shop/default/application");
+        for (var poll : polls.entrySet()) {
+            String listener = poll.getKey();
+            node.api(
+                    ROOT,
+                    "PUT /access",
+                    "{'open':['%s'],'networks':['127.0.0.1'],'role':'SERVICE'}".formatted(listener),
+                    200);
+            try (Socket socket = new Socket("127.0.0.1", node.port(listener))) {
+                socket.getOutputStream()
+                        .write(
+                                "GET %s HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: poller\r\nConnection: close\r\n\r\n"
+                                        .formatted(poll.getValue())
+                                        .getBytes(UTF_8));
+                assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                        .containsPattern("^HTTP/1.1 (200|404)");
+            }
+        }
+        Conditions.await(
+                "the disconnects",
+                DEADLINE,
+                () -> !node.api(ROOT, "GET /traffic/connections", "", 200).contains("poller"));
+
+        assertThat(cli("access close " + String.join(" ", polls.keySet())))
+                .contains(
+                        polls.keySet().stream()
+                                .map(listener -> listener + ": poller (1)")
+                                .toList());
+        assertThat(node.api(ROOT, "GET /access", "", 200)).doesNotContain("poller");
+    }
+
+    private static int publishAsService(String name, String content) throws Exception {
+        return node.http(
+                        "service",
+                        "nacos",
+                        "POST",
+                        name + "&content=" + URLEncoder.encode(content, UTF_8),
+                        "")
+                .status();
+    }
+
+    @Test
+    void serviceNeitherReplacesNorDeletesADocumentThatIsNamedLikeDubbos() throws Exception {
+        String revision = "0123456789abcdef0123456789abcdef";
+        Map<String, String> contents =
+                Map.of(
+                        "group=mapping&dataId=shop.Limits",
+                        "orders",
+                        "group=dubbo&dataId=shop.Limits:::provider:orders",
+                        "{\"side\":\"provider\"}",
+                        "group=" + revision + "&dataId=orders",
+                        "{\"revision\":\"" + revision + "\"}");
+        for (var dubbos : contents.entrySet()) {
+            String name = "/nacos/v1/cs/configs?" + dubbos.getKey();
+            assertThat(publishAsService(name, dubbos.getValue())).isEqualTo(200);
+            assertThat(publishAsService(name, dubbos.getValue())).isEqualTo(200);
+            node.asRoot("nacos", "POST", name + "&content=original", "");
+
+            assertThat(publishAsService(name, dubbos.getValue())).isEqualTo(403);
+            assertThat(publishAsService(name + "&tag=gray", dubbos.getValue())).isEqualTo(403);
+            assertThat(node.http("service", "nacos", "DELETE", name, "").status()).isEqualTo(403);
+            assertThat(node.asRoot("nacos", "GET", name, "")).isEqualTo("original");
+        }
+    }
+
+    @Test
+    void dubboProvidersThatStartTogetherAllPublish() throws Exception {
+        String name = "/nacos/v1/cs/configs?group=dubbo&dataId=shop.Cart:::provider:cart";
+        Callable<Integer> start =
+                () ->
+                        publishAsService(
+                                name,
+                                "{\"side\":\"provider\",\"pid\":"
+                                        + Thread.currentThread().threadId()
+                                        + "}");
+        try (var threads = Executors.newCachedThreadPool()) {
+            assertThat(threads.invokeAll(Collections.nCopies(10, start)))
+                    .map(Future::resultNow)
+                    .containsOnly(200);
+        }
     }
 }

@@ -95,6 +95,13 @@ final class HeadManager implements NodeHeads, DataListeners {
         return running.stream().map(Started::factory).toList();
     }
 
+    @Override
+    public List<String> endpointsWithoutLogin() {
+        return running.stream()
+                .flatMap(started -> started.head().endpointsWithoutLogin().stream())
+                .toList();
+    }
+
     /// Starts the enabled heads, one after the other.
     ///
     /// @param servesData whether this node can serve queues, topics and transactions

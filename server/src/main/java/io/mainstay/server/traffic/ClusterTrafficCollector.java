@@ -33,6 +33,9 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
     /// Bounds the heap of one request. The nodes share it equally.
     private static final int MAX_ITEMS = HeapLimit.TRAFFIC_ITEMS.intValue();
 
+    /// Takes the place of a protocol in a request for connections. A node of release 0.4.0 finds none.
+    private static final String RECENT_NETWORK_CLIENTS = "recent network clients";
+
     private final PeerRpc rpc;
     private final String nodeName;
     private final BooleanSupplier isFinalized;
@@ -52,7 +55,10 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
                 TrafficRpc.CONNECTIONS,
                 (_, page, done) ->
                         done.accept(
-                                monitor.connections(page.scope(), page.search(), page.cursor())));
+                                page.scope().equals(RECENT_NETWORK_CLIENTS)
+                                        ? monitor.recentNetworkClients(page.cursor())
+                                        : monitor.connections(
+                                                page.scope(), page.search(), page.cursor())));
         rpc.serve(
                 TrafficRpc.FLOWS,
                 (_, page, done) -> done.accept(monitor.flows(page.scope(), page.cursor())));
@@ -73,6 +79,11 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
     public CompletableFuture<Reports<ConnectionSnapshot>> connections(
             String protocol, String search) {
         return collect(TrafficRpc.CONNECTIONS, new PageRequest(protocol, search, 0));
+    }
+
+    @Override
+    public CompletableFuture<Reports<ConnectionSnapshot>> recentNetworkClients() {
+        return connections(RECENT_NETWORK_CLIENTS, "");
     }
 
     @Override
@@ -134,6 +145,6 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
         if (last.next() != 0) {
             return "only its oldest %d entries were read".formatted(countItems(node.pages()));
         }
-        return last.hasOverflowed() ? "the node had more flows than it can count" : null;
+        return last.hasOverflowed() ? "the node had more entries than it can count" : null;
     }
 }

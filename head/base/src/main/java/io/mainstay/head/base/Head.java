@@ -10,6 +10,12 @@ public interface Head extends AutoCloseable {
     /// an open port stays open.
     List<Endpoint> endpoints();
 
+    /// Returns the ids of the endpoints that are configured to admit every client, although the head
+    /// has [logins][HeadFactory#login].
+    default List<String> endpointsWithoutLogin() {
+        return List.of();
+    }
+
     /// Stops accepting clients and disconnects the existing ones. Idempotent; must not be called on
     /// an event loop.
     @Override

@@ -10,4 +10,7 @@ public interface NodeHeads {
 
     /// Returns those that are started now.
     List<HeadFactory> running();
+
+    /// See [Head#endpointsWithoutLogin].
+    List<String> endpointsWithoutLogin();
 }

@@ -40,4 +40,9 @@ final class StubHeads implements NodeHeads {
     public List<HeadFactory> running() {
         return List.of();
     }
+
+    @Override
+    public List<String> endpointsWithoutLogin() {
+        return List.of();
+    }
 }

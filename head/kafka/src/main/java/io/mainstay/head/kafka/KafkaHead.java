@@ -42,9 +42,18 @@ final class KafkaHead implements Head {
 
     private final TcpServer<KafkaConnection> server;
     private final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<String> endpointsWithoutLogin;
 
-    private KafkaHead(TcpServer<KafkaConnection> server) {
+    private KafkaHead(TcpServer<KafkaConnection> server, KafkaConfig config) {
         this.server = server;
+        this.endpointsWithoutLogin =
+                config.listeners().stream()
+                        .filter(
+                                listener ->
+                                        listener.authentication()
+                                                == KafkaListenerConfig.Authentication.NONE)
+                        .map(KafkaListenerConfig::id)
+                        .toList();
     }
 
     /// Opens the listeners. Returns once they accept clients.
@@ -55,7 +64,7 @@ final class KafkaHead implements Head {
                 new TcpServer<>(
                         context.traffic("kafka"),
                         new TcpLimits(config.maxConnections(), IDLE_TIMEOUT));
-        KafkaHead head = new KafkaHead(server);
+        KafkaHead head = new KafkaHead(server, config);
         AccessControl access = context.services().get(AccessControl.class);
         KafkaRequestDispatcher dispatcher =
                 new KafkaRequestDispatcher(config, context.services(), context.platform());
@@ -167,6 +176,11 @@ final class KafkaHead implements Head {
     @Override
     public List<Endpoint> endpoints() {
         return List.copyOf(endpoints);
+    }
+
+    @Override
+    public List<String> endpointsWithoutLogin() {
+        return endpointsWithoutLogin;
     }
 
     @Override

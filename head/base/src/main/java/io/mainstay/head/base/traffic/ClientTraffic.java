@@ -1,5 +1,6 @@
 package io.mainstay.head.base.traffic;
 
+import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.Principal;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.memory.MemoryPool;
@@ -148,6 +149,10 @@ public final class ClientTraffic {
             LongSupplier others = bufferBytes;
             bufferBytes = () -> others.getAsLong() + source.getAsLong();
         }
+    }
+
+    boolean isNetworkClient() {
+        return identity.user().equals(NetworkClient.NAME);
     }
 
     String protocolName() {

@@ -21,6 +21,9 @@ public interface ClusterTraffic {
     /// See [TrafficMonitor#connections].
     CompletableFuture<Reports<ConnectionSnapshot>> connections(String protocol, String search);
 
+    /// See [TrafficMonitor#recentNetworkClients].
+    CompletableFuture<Reports<ConnectionSnapshot>> recentNetworkClients();
+
     /// See [TrafficMonitor#flows].
     CompletableFuture<Reports<FlowReport>> flows(String namespace);
 }

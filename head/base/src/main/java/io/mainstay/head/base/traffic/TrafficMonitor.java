@@ -45,6 +45,7 @@ public final class TrafficMonitor {
     private final ConcurrentSkipListMap<Long, ClientTraffic> connections =
             new ConcurrentSkipListMap<>();
     private final AtomicLong lastId = new AtomicLong();
+    private final RecentNetworkClients networkClients = new RecentNetworkClients();
 
     // Guarded by this.
     private final SortedMap<String, ProtocolTraffic> protocols = new TreeMap<>();
@@ -123,7 +124,11 @@ public final class TrafficMonitor {
     }
 
     boolean remove(long id) {
-        return connections.remove(id) != null;
+        ClientTraffic closed = connections.remove(id);
+        if (closed != null && closed.isNetworkClient()) {
+            networkClients.add(closed.report(SAMPLE_INTERVAL.toNanos()), nanoTime.getAsLong());
+        }
+        return closed != null;
     }
 
     /// Called every [#SAMPLE_INTERVAL].
@@ -136,6 +141,7 @@ public final class TrafficMonitor {
         }
         connections.values().forEach(ClientTraffic::sample);
         flows.sample();
+        networkClients.expire(newerNanos);
     }
 
     private long windowNanos() {
@@ -167,6 +173,15 @@ public final class TrafficMonitor {
                                                 .toLowerCase(Locale.ROOT)
                                                 .contains(wanted)),
                 false);
+    }
+
+    /// Lists one closed connection for each client that a network rule has admitted in the last hour.
+    public TrafficPage<ConnectionSnapshot> recentNetworkClients(long cursor) {
+        return page(
+                networkClients.after(cursor),
+                closed -> closed,
+                _ -> true,
+                networkClients.hasOverflowed());
     }
 
     /// Lists the flows of a namespace and of the virtual host with its name. For `default` it lists those of all virtual hosts.

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// `/api/v1/access`: shows which ports require authentication and which clients use the open ones,
 /// and closes or opens a port, for this machine or for networks. A closed port requires credentials.
@@ -110,13 +111,26 @@ final class AccessCalls {
             return CompletableFuture.completedFuture(new FoundClients(clients.toJson(), List.of()));
         }
         String agent = Objects.requireNonNullElse(request.http().getHeader("User-Agent"), "");
-        return traffic.connections("", "")
-                .thenCombine(
-                        traffic.protocols(),
-                        (connections, totals) -> {
-                            clients.addConnections(connections, totals.all(), agent);
-                            return new FoundClients(clients.toJson(), totals.warnings());
-                        });
+        ClusterTraffic nodes = traffic;
+        var totals = nodes.protocols();
+        // In this order, so that a client that disconnects meanwhile is in one of the lists.
+        return nodes.connections("", "")
+                .thenCompose(
+                        connections ->
+                                totals.thenCombine(
+                                        nodes.recentNetworkClients(),
+                                        (counts, recent) -> {
+                                            clients.addConnections(
+                                                    connections, counts.all(), agent);
+                                            clients.addRecent(recent.all(), connections.all());
+                                            return new FoundClients(
+                                                    clients.toJson(),
+                                                    Stream.concat(
+                                                                    counts.warnings().stream(),
+                                                                    recent.warnings().stream())
+                                                            .distinct()
+                                                            .toList());
+                                        }));
     }
 
     private record AccessBody(

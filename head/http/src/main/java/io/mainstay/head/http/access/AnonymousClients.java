@@ -19,8 +19,10 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Counts, for one request, the clients of the protocols that require no credentials. Those ignore
@@ -111,6 +113,26 @@ final class AnonymousClients {
         if (!connections.warnings().isEmpty()) {
             unlisted.forEach((protocol, number) -> count(protocol, UNLISTED, number.intValue()));
         }
+    }
+
+    /// Counts the clients that a network rule has admitted recently and still would, unless they are among the open connections.
+    void addRecent(List<ConnectionSnapshot> closed, List<ConnectionSnapshot> open) {
+        Set<List<String>> counted = new HashSet<>();
+        open.stream()
+                .filter(connection -> connection.client().user().equals(NetworkClient.NAME))
+                .forEach(connection -> counted.add(keyOf(connection)));
+        for (ConnectionSnapshot connection : closed) {
+            List<String> networks = networksOf(connection);
+            if (!networks.isEmpty()
+                    && caller.canAccess(connection.client().namespace())
+                    && counted.add(keyOf(connection))) {
+                add(connection.protocol(), new Client(nameOf(connection), networks), 1);
+            }
+        }
+    }
+
+    private static List<String> keyOf(ConnectionSnapshot connection) {
+        return List.of(connection.protocol(), connection.host(), connection.client().name());
     }
 
     /// Only the admin API checks the credentials that it does not require.

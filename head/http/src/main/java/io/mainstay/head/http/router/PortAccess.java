@@ -28,6 +28,7 @@ public final class PortAccess {
     private static final String USERS = "users";
     private static final String USERS_AND_NETWORKS = "users and open networks";
     private static final String ANY_LOCAL_CLIENT = "everybody on this machine";
+    private static final String ANY_CLIENT = "everybody";
 
     private final AccessControl access;
     private final NodeHeads heads;
@@ -67,6 +68,7 @@ public final class PortAccess {
         for (String port : networkProtocols().values()) {
             accessByPort.replace(port, USERS, USERS_AND_NETWORKS);
         }
+        heads.endpointsWithoutLogin().forEach(id -> accessByPort.put(id, ANY_CLIENT));
         return accessByPort;
     }
 
