@@ -3,10 +3,14 @@ package io.mainstay.access.api;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Masks the fields of routes, jobs and transactions that may hold credentials, for a caller without [Action#READ_SECRET].
+/// Masks the fields of routes, jobs and transactions that may hold credentials, as far as the caller's role requires.
 public enum SecretRedactor {
     /// Redacts nothing.
     NONE,
+    /// Redacts what a role alone must not give, because it bypasses another check: the token of a saga's
+    /// compensation, and half messages, which belong to their virtual host.
+    PROTECTED,
+    /// Also redacts everything that needs [Action#READ_SECRET].
     SECRETS;
 
     public static final String MASK = "***";
@@ -19,17 +23,34 @@ public enum SecretRedactor {
     private static final Pattern LOCAL =
             Pattern.compile("((queue|message|topic|topic\\+bytes)://|forward:)[^@]*");
 
+    /// The URL that our Spring library registers. With the token, anyone can run the compensation.
+    private static final Pattern COMPENSATION_TOKEN =
+            Pattern.compile("(/mainstay/compensations/[^?]*+\\?token=)[^&]*+");
+
     /// @param caller may already see the resource that has the fields
     public static SecretRedactor of(Principal caller) {
-        return Authorizer.rolesFor(Action.READ_SECRET).contains(caller.role()) ? NONE : SECRETS;
+        if (Authorizer.rolesFor(Action.BYPASS_ACLS).contains(caller.role())) {
+            return NONE;
+        }
+        return Authorizer.rolesFor(Action.READ_SECRET).contains(caller.role())
+                ? PROTECTED
+                : SECRETS;
+    }
+
+    /// Returns whether the caller may read the payload of a branch with this address.
+    public boolean showsPayload(String target) {
+        return this == NONE || (this == PROTECTED && !target.startsWith("message://"));
     }
 
     public String value(String value) {
-        return this == NONE || value.isEmpty() ? value : MASK;
+        return this != SECRETS || value.isEmpty() ? value : MASK;
     }
 
     /// Keeps only the scheme, the host and the port. Webhooks have their token in the path.
     public String url(String url) {
+        if (this == PROTECTED) {
+            return COMPENSATION_TOKEN.matcher(url).replaceFirst("$1" + MASK);
+        }
         Matcher parts = URL.matcher(url);
         if (this == NONE || LOCAL.matcher(url).matches() || !parts.matches()) {
             return url;
@@ -49,6 +70,6 @@ public enum SecretRedactor {
     /// Keeps an error message up to its first colon, after which it quotes a response or an address.
     public String error(String message) {
         int colon = message.indexOf(':');
-        return this == NONE || colon < 0 ? message : message.substring(0, colon) + ": " + MASK;
+        return this != SECRETS || colon < 0 ? message : message.substring(0, colon) + ": " + MASK;
     }
 }

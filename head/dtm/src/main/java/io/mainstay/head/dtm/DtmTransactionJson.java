@@ -76,26 +76,29 @@ final class DtmTransactionJson {
 
     /// Returns two rows per branch, or one for a message or a workflow.
     static List<Map<String, Object>> branches(GlobalTransaction transaction, Principal caller) {
-        List<Map<String, Object>> rows = new ArrayList<>();
+        SecretRedactor redactor = SecretRedactor.of(caller);
+        TransactionMode mode = transaction.mode();
+        List<Map<String, Object>> all = new ArrayList<>();
         for (TransactionBranch branch : transaction.branches()) {
-            if (transaction.mode() == TransactionMode.WORKFLOW) {
+            List<Map<String, Object>> rows = new ArrayList<>();
+            if (mode == TransactionMode.WORKFLOW) {
                 rows.add(DtmWorkflowHandler.row(transaction.gid(), branch));
-                continue;
+            } else {
+                if (mode != TransactionMode.MESSAGE) {
+                    rows.add(row(transaction, branch, branch.backward(), mode.backward()));
+                }
+                rows.add(row(transaction, branch, branch.forward(), mode.forward()));
             }
-            if (transaction.mode() != TransactionMode.MESSAGE) {
-                rows.add(
-                        row(transaction, branch, branch.backward(), transaction.mode().backward()));
-            }
-            rows.add(row(transaction, branch, branch.forward(), transaction.mode().forward()));
-        }
-        if (SecretRedactor.of(caller) == SecretRedactor.SECRETS) {
             for (Map<String, Object> row : rows) {
-                // Clients decode the payload as Base64, so it cannot be masked.
-                row.remove("bin_data");
-                row.computeIfPresent("url", (_, url) -> SecretRedactor.SECRETS.url(url.toString()));
+                row.computeIfPresent("url", (_, url) -> redactor.url(url.toString()));
+                if (!redactor.showsPayload(branch.forward().target())) {
+                    // Clients decode the payload as Base64, so it cannot be masked.
+                    row.remove("bin_data");
+                }
             }
+            all.addAll(rows);
         }
-        return rows;
+        return all;
     }
 
     private static Map<String, Object> row(

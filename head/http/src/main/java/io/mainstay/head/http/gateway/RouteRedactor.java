@@ -69,7 +69,7 @@ enum RouteRedactor {
     }
 
     static RouteRedactor of(Principal principal) {
-        return SecretRedactor.of(principal) == SecretRedactor.NONE ? NONE : VALUES;
+        return SecretRedactor.of(principal) == SecretRedactor.SECRETS ? VALUES : NONE;
     }
 
     /// Formats a predicate or filter, with sensitive values redacted.

@@ -14,7 +14,12 @@ record CallHistoryJson(@Nullable List<BranchPayloadJson> payloads, List<CallAtte
 
     static CallHistoryJson of(CallHistory history, SecretRedactor redactor) {
         return new CallHistoryJson(
-                redactor == SecretRedactor.NONE
+                redactor != SecretRedactor.SECRETS
+                                && history.branches().stream()
+                                        .allMatch(
+                                                branch ->
+                                                        redactor.showsPayload(
+                                                                branch.forward().target()))
                         ? history.branches().stream().map(BranchPayloadJson::of).toList()
                         : null,
                 history.attempts().stream()

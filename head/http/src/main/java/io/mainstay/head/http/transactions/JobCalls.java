@@ -112,7 +112,7 @@ record JobCalls(
                             SecretRedactor redactor = SecretRedactor.of(request.principal());
                             // The version is a hash, against which guesses of a secret could be
                             // tested.
-                            if (redactor == SecretRedactor.NONE) {
+                            if (redactor != SecretRedactor.SECRETS) {
                                 request.setVersion(job.version());
                             }
                             request.respond(200, JobJson.of(job, redactor));

@@ -144,17 +144,18 @@ final class TransactionCalls {
         }
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         Position after = parseCursor(request.query("after", ""));
+        SecretRedactor redactor = SecretRedactor.of(request.principal());
         request.whenDone(
-                filter.search().isEmpty()
-                                || SecretRedactor.of(request.principal()) == SecretRedactor.NONE
+                filter.search().isEmpty() || redactor == SecretRedactor.NONE
                         ? service.list(filter, after, limit)
-                        : searchRedacted(service, filter, after, limit),
+                        : searchRedacted(service, redactor, filter, after, limit),
                 found -> respondWithPage(request, found, limit));
     }
 
     /// Omits the transactions that match only in a masked part, which a search would reveal letter by letter.
     private static CompletableFuture<List<GlobalTransaction>> searchRedacted(
             GlobalTransactionCoordinator service,
+            SecretRedactor redactor,
             TransactionFilter filter,
             Position after,
             int limit) {
@@ -166,8 +167,7 @@ final class TransactionCalls {
                                             .filter(
                                                     each ->
                                                             filter.matchesSearch(
-                                                                    each,
-                                                                    SecretRedactor.SECRETS::url))
+                                                                    each, redactor::url))
                                             .limit(limit)
                                             .toList();
                             if (visible.size() == limit || page.size() < MAX_LIMIT) {
@@ -175,7 +175,8 @@ final class TransactionCalls {
                             }
                             Position next =
                                     new Position(page.getLast().createdMs(), page.getLast().gid());
-                            return searchRedacted(service, filter, next, limit - visible.size())
+                            return searchRedacted(
+                                            service, redactor, filter, next, limit - visible.size())
                                     .thenApply(
                                             rest ->
                                                     Stream.concat(visible.stream(), rest.stream())
