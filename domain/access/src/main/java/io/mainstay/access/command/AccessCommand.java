@@ -132,6 +132,11 @@ public sealed interface AccessCommand {
         }
     }
 
+    /// Gives each VIEWER that got its role from tags the role that those tags give today.
+    @Tag(24)
+    @Since(FormatLevel.V0_5)
+    record DemoteTaggedViewers() implements AccessCommand {}
+
     /// Like [PutRestrictedUser] followed by [PutHome], as one change.
     @Tag(14)
     @Since(FormatLevel.V0_3)

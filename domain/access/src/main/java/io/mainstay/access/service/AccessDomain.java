@@ -11,10 +11,13 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +57,14 @@ public final class AccessDomain implements Domain {
                 AccessService.open(context.platform(), groups.meta(), machine, context.placement());
         context.platform().memory().store(StoreKind.ACCESS).alsoMeasureWith(machine::heapBytes);
         context.services().register(AccessControl.class, access);
+        var viewers =
+                new TaggedViewerReconciler(
+                        machine,
+                        access,
+                        () ->
+                                groups.meta().status().role() == RaftGroup.Role.LEADER
+                                        && context.placement().isEnabled(Feature.MONITOR_ROLE));
+        context.services().get(ServiceRuntime.class).every(ServiceRuntime.TICK, viewers::tick);
         context.services().register(AccessKeys.class, new AccessKeyService(machine, access));
         context.services()
                 .register(

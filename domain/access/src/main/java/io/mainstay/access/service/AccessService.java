@@ -38,8 +38,6 @@ import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -53,10 +51,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Implements [AccessControl] on top of the state machine in `meta`, the raft group for cluster
-/// metadata.
+/// metadata. It validates and proposes changes; [CredentialVerifier] checks logins.
 public final class AccessService implements AccessControl {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);
     private static final int TOKEN_BYTES = 32;
     private static final int PASSWORD_BYTES = 18;
 
@@ -68,16 +65,12 @@ public final class AccessService implements AccessControl {
     private final FeatureGate features;
     private final CommandWriter<Result<Long>> commands;
     private final PasswordHashExecutor hashExecutor;
-    private final VerifiedPasswordCache passwordCache;
+    private final CredentialVerifier verifier;
 
     /// The condition of every [AccessCommand.Put]; see [#when].
     private final WriteCondition condition;
 
     private final boolean allowsWeakPasswords;
-
-    /// Checked when the user does not exist, so that the response time does not reveal which users
-    /// exist.
-    private volatile @Nullable String dummyHash;
 
     private AccessService(
             AccessMachine machine,
@@ -89,7 +82,7 @@ public final class AccessService implements AccessControl {
         this.meta = meta;
         this.commands = new CommandWriter<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES);
         this.hashExecutor = hashExecutor;
-        this.passwordCache = new VerifiedPasswordCache();
+        this.verifier = new CredentialVerifier(machine, hashExecutor, this::propose);
         this.condition = WriteCondition.ALWAYS;
         this.allowsWeakPasswords = false;
     }
@@ -101,7 +94,7 @@ public final class AccessService implements AccessControl {
         this.features = shared.features;
         this.commands = shared.commands;
         this.hashExecutor = shared.hashExecutor;
-        this.passwordCache = shared.passwordCache;
+        this.verifier = shared.verifier;
         this.condition = condition;
         this.allowsWeakPasswords = allowsWeakPasswords;
     }
@@ -184,88 +177,17 @@ public final class AccessService implements AccessControl {
 
     @Override
     public VerificationResult checkCachedPassword(String name, String password) {
-        if (!isCheckable(name, password)) {
-            return new VerificationResult.Denied();
-        }
-        UserRecord user = machine.view().users().get(name);
-        return user != null && passwordCache.contains(name, password, user.passwordHash())
-                ? granted(user)
-                : new VerificationResult.NotCached();
+        return verifier.checkCachedPassword(name, password);
     }
 
     @Override
     public void checkPassword(String name, String password, Consumer<VerificationResult> done) {
-        if (!isCheckable(name, password)) {
-            done.accept(new VerificationResult.Denied());
-        } else if (!hashExecutor.submit(() -> done.accept(verifyPassword(name, password)))) {
-            done.accept(new VerificationResult.Unavailable());
-        }
-    }
-
-    private VerificationResult verifyPassword(String name, String password) {
-        // Another request of the same client may have verified the password while this one was
-        // queued.
-        if (checkCachedPassword(name, password) instanceof VerificationResult.Granted known) {
-            return known;
-        }
-        UserRecord user = machine.view().users().get(name);
-        boolean matches =
-                PasswordHasher.matches(password, user == null ? dummyHash() : user.passwordHash());
-        if (user == null || !matches) {
-            return new VerificationResult.Denied();
-        }
-        passwordCache.put(name, password, user.passwordHash());
-        if (!PasswordHasher.isArgon2(user.passwordHash())) {
-            upgradeHash(user, password);
-        }
-        return granted(user);
-    }
-
-    /// Replaces a hash imported from RabbitMQ, which is only one round of a fast digest, as soon as
-    /// the password is known.
-    private void upgradeHash(UserRecord user, String password) {
-        propose(
-                new AccessCommand.UpgradeHash(
-                        user.name(),
-                        user.passwordHash(),
-                        StoredScramSecrets.append(
-                                PasswordHasher.hash(password),
-                                StoredScramSecrets.parse(user.passwordHash()))),
-                outcome -> {
-                    if (!outcome.isApplied()) {
-                        LOG.debug(
-                                "Password hash of user {} was not upgraded: {}",
-                                user.name(),
-                                outcome);
-                    }
-                });
-    }
-
-    private static boolean isCheckable(String name, String password) {
-        return AccessLimits.isValidRabbitName(name)
-                && !password.isEmpty()
-                && password.length() <= AccessLimits.MAX_PASSWORD_LENGTH;
-    }
-
-    private String dummyHash() {
-        String hash = dummyHash;
-        if (hash == null) {
-            hash = PasswordHasher.hash(newToken());
-            dummyHash = hash;
-        }
-        return hash;
-    }
-
-    private static VerificationResult granted(UserRecord user) {
-        return new VerificationResult.Granted(user.principal());
+        verifier.checkPassword(name, password, done);
     }
 
     @Override
     public VerificationResult checkToken(String token) {
-        Principal principal = machine.view().tokens().get(TokenHasher.digest(token));
-        return principal == null
-                ? new VerificationResult.Denied()
-                : new VerificationResult.Granted(principal);
+        return verifier.checkToken(token);
     }
 
     @Override

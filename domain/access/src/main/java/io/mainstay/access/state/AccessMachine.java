@@ -136,6 +136,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, Result<L
                             timeMs,
                             new PutMessagingUser(put.name(), put.tags(), put.passwordHash()),
                             Role.MONITOR);
+            case AccessCommand.DemoteTaggedViewers _ -> demoteTaggedViewers(offset, timeMs);
             case ClosePorts close ->
                     users.isEmpty()
                             ? new Result.Rejected<>(
@@ -404,6 +405,19 @@ public final class AccessMachine implements StateMachine<AccessCommand, Result<L
                 new PutUser(put.name(), role, put.passwordHash()),
                 namespaces,
                 tags);
+    }
+
+    private Result<Long> demoteTaggedViewers(long offset, long timeMs) {
+        users.replaceAll(
+                (_, user) ->
+                        user.isTaggedViewer()
+                                ? user.withRole(
+                                        UserTags.isMonitoring(user.tags())
+                                                ? Role.MONITOR
+                                                : Role.CLIENT,
+                                        timeMs)
+                                : user);
+        return recordChange(offset);
     }
 
     private Result<Long> upgradeHash(long offset, UpgradeHash upgrade) {

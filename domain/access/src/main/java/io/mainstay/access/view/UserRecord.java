@@ -51,6 +51,17 @@ public record UserRecord(
                 name, role, namespaces, tags, passwordHash, tokens, createdMs, timeMs, newHome);
     }
 
+    public UserRecord withRole(Role newRole, long timeMs) {
+        return new UserRecord(
+                name, newRole, namespaces, tags, passwordHash, tokens, createdMs, timeMs, home);
+    }
+
+    /// Returns whether an earlier release made the user a VIEWER because of its tags. One whose only tag
+    /// was `monitoring` is stored without it, like a VIEWER that an admin created.
+    public boolean isTaggedViewer() {
+        return role == Role.VIEWER && !tags.isEmpty();
+    }
+
     /// Returns the identity that heads see after authentication.
     public Principal principal() {
         return new Principal(name, role, namespaces, tags, createdMs, home);

@@ -7,6 +7,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.VerificationResult;
+import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.Result;
@@ -27,8 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -39,13 +42,14 @@ class AccessServiceTest {
 
     private SegmentedJournal journal;
     private RaftGroups groups;
+    private AccessMachine machine;
     private AccessService access;
     private LoginTokenSigner tokens;
 
     @BeforeEach
     void open() throws Exception {
         Platform platform = RealPlatform.at(directory);
-        AccessMachine machine = new AccessMachine();
+        machine = new AccessMachine();
         SigningKeyMachine keys = new SigningKeyMachine();
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
         groups =
@@ -253,5 +257,31 @@ class AccessServiceTest {
         assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(Result.Rejected.class);
         assertThat(access.checkCachedPassword("a\nb", "x"))
                 .isInstanceOf(VerificationResult.Denied.class);
+    }
+
+    @Test
+    void importedViewerIsDemotedOnlyAfterFinalizing() throws Exception {
+        for (AccessCommand put :
+                List.of(
+                        new AccessCommand.PutUser("root", Role.ADMIN, "h"),
+                        new AccessCommand.PutMessagingUser(
+                                "probe", List.of("monitoring", "management"), "h"))) {
+            AccessServiceTest.<Result<Long>>awaitResult(done -> access.propose(put, done));
+        }
+        AtomicBoolean isFinalized = new AtomicBoolean();
+        var reconciler = new TaggedViewerReconciler(machine, access, isFinalized::get);
+        Callable<Role> roleAfterTick =
+                () -> {
+                    reconciler.tick();
+                    // This write is applied after any that the tick has proposed.
+                    AccessServiceTest.<Result<Long>>awaitResult(
+                            done -> access.openPorts(List.of(), done));
+                    return access.user("probe").orElseThrow().role();
+                };
+        assertThat(roleAfterTick.call()).isEqualTo(Role.VIEWER);
+
+        isFinalized.set(true);
+
+        assertThat(roleAfterTick.call()).isEqualTo(Role.MONITOR);
     }
 }

@@ -5,7 +5,7 @@ import io.mainstay.access.api.Role;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.platform.Platform;
 
-/// Reports the users that are VIEWERs only because an earlier release imported them from RabbitMQ.
+/// Reports the users that are VIEWERs only because an earlier release imported them from RabbitMQ, until the upgrade is finalized.
 /// They can read data outside their virtual hosts. One whose only tag was `monitoring` is stored like any VIEWER, and is not found.
 public final class LegacyManagementUsers {
 
@@ -16,7 +16,7 @@ public final class LegacyManagementUsers {
                     FILE,
                     user -> user.role() == Role.VIEWER && !user.tags().isEmpty(),
                     "Users imported from RabbitMQ are VIEWERs, and can read outside their virtual hosts",
-                    "run 'mainstay user update NAME --role client' for each, then import the definitions again");
+                    "run 'mainstay cluster finalize', which changes their roles");
 
     private LegacyManagementUsers() {}
 
