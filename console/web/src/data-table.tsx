@@ -72,13 +72,15 @@ interface ListProps<T> extends Pick<TableProps<T>, "columns" | "keyOf"> {
   /** Increases when the list is known to have changed. */
   epoch?: number;
   empty: ComponentChildren;
+  /** Distinguishes the URL parameters of a second list on one page. */
+  prefix?: string;
   /** The buttons beside the search field. */
   children?: ComponentChildren;
 }
 
 /** A list that the node filters, sorts and pages. It is sorted by its first column by default. */
-export function PolledList<T>({ total, search, noMatch, read, epoch = 0, empty, columns, keyOf, children }: ListProps<T>) {
-  const list = useListControls(columns[0]?.sort ?? "");
+export function PolledList<T>({ total, search, noMatch, read, epoch = 0, empty, columns, keyOf, prefix, children }: ListProps<T>) {
+  const list = useListControls(columns[0]?.sort ?? "", prefix);
   const { value: page, problem } = usePolled(search + JSON.stringify(list.part), () => read(list.part), epoch, POLL_INTERVAL_MS);
   return (
     <>

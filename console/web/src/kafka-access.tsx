@@ -5,7 +5,7 @@ import { Dialog, InputError } from "./dialog";
 import { bytes, pluralize, rateOf } from "./format";
 import { Check, Choice, Field, textOf } from "./forms";
 import { fromNode, t, tx } from "./i18n";
-import { useListControls } from "./paging";
+import { FIRST_PAGE } from "./paging";
 import { usePolled } from "./polling";
 import { Text } from "./text";
 import { topicApi } from "./topic-api";
@@ -84,8 +84,7 @@ export function Acls({ topic = "" }: { topic?: string }) {
 function ClosedResources({ topic, aclEpoch }: { topic: string; aclEpoch: number }) {
   const [epoch, setEpoch] = useState(0);
   const [opened, setOpened] = useState<AclPattern | null>(null);
-  const { part } = useListControls("name");
-  const { value: first } = usePolled("closed " + topic, () => topicApi.closed(part, topic), epoch + aclEpoch, POLL_INTERVAL_MS);
+  const { value: first } = usePolled("closed " + topic, () => topicApi.closed(FIRST_PAGE, topic), epoch + aclEpoch, POLL_INTERVAL_MS);
   const open = async (pattern: AclPattern) => {
     await topicApi.open(pattern);
     setEpoch(epoch + 1);
@@ -96,7 +95,7 @@ function ClosedResources({ topic, aclEpoch }: { topic: string; aclEpoch: number 
   ];
   return first === null || first.total === 0 ? null : (
     <>
-      <PolledList total={(n) => t("Closed resources: {n}", { n })} search={t("Find closed resources")} noMatch={t("No closed resource matches the search.")} read={(query) => topicApi.closed(query, topic)} epoch={epoch + aclEpoch} columns={columns} keyOf={(each) => JSON.stringify(each)} empty="" />
+      <PolledList total={(n) => t("Closed resources: {n}", { n })} search={t("Find closed resources")} noMatch={t("No closed resource matches the search.")} read={(query) => topicApi.closed(query, topic)} epoch={epoch + aclEpoch} columns={columns} keyOf={(each) => JSON.stringify(each)} empty="" prefix="closed-" />
       {opened !== null && (
         <Dialog title={t("Open resource")} action={t("Open to all")} danger close={() => setOpened(null)} run={() => open(opened)}>
           <p>{tx("This opens {resource} to all users, within the limits of their role and of other ACLs.", { resource: resourceOf(opened) })}</p>

@@ -114,7 +114,7 @@ function CallRows({ of, history, skip, call, endMs }: Props & { call: Call; endM
               {payload !== undefined && payload.payload !== "" ? (
                 <PayloadViewer title={t("Payload")} value={payload.payload} encoding={payload.encoding} />
               ) : (
-                <p class="faint">{history.payloads === undefined ? t("Payloads require the operator role.") : history.payloads.length === 0 ? t("The payload is no longer retained.") : t("This call has no payload.")}</p>
+                <p class="faint">{history.payloads === undefined ? t("Your role may not read this payload.") : history.payloads.length === 0 ? t("The payload is no longer retained.") : t("This call has no payload.")}</p>
               )}
               <div>
                 <h3>{t("Errors, newest first")}</h3>

@@ -2258,7 +2258,7 @@ export interface OperatorAction {
  */
 export interface CallHistory {
   /**
-   * Absent without the OPERATOR role; empty if no longer retained.
+   * Absent without the OPERATOR role, or for a half message without the ADMIN role; empty if no longer retained.
    */
   payloads?: BranchPayload[];
   /**

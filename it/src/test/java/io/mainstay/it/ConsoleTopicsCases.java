@@ -2,6 +2,8 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.testkit.TestHttp;
+
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -57,6 +59,46 @@ abstract class ConsoleTopicsCases extends ConsoleCases {
         // The page may poll the topic while it is being deleted.
         assertThat(browser.errors())
                 .allMatch(line -> line.contains("/topics/payments") && line.contains(" 404 "));
+    }
+
+    @Test
+    void closedResourceIsListedApartAndOpened() throws Exception {
+        browser.navigate(node.httpUrl() + "/#/topics/acls");
+        for (String topic : List.of("cards", "wages")) {
+            addAcl(topic);
+            browser.click("Remove\u2026");
+            browser.awaitText("dialog", "stays closed");
+            browser.click("Remove");
+            browser.awaitText(".notice", "No ACLs");
+        }
+        browser.awaitText("Closed resources: 2");
+        addAcl("invoices");
+
+        // The search and the order of the ACLs do not apply to the closed resources.
+        browser.navigate(node.httpUrl() + "/#/topics/acls?find=absent&sort=permission");
+        browser.awaitText("No ACL matches the search.");
+        browser.awaitText("tbody", "wages");
+        browser.saveScreenshots("closed-resources");
+
+        browser.click("Open to all\u2026");
+        browser.awaitText("dialog", "cards");
+        browser.click("Open to all");
+        browser.awaitText("Closed resources: 1");
+        browser.awaitNoText("main", "cards");
+        browser.click("Open to all\u2026");
+        browser.click("Open to all");
+        browser.awaitNoText("main", "Closed resources");
+        assertThat(TestHttp.get(node.httpUrl() + "/api/v1/messaging/acls/closed").body())
+                .doesNotContain("cards", "wages");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private void addAcl(String topic) {
+        browser.click("New ACL\u2026");
+        browser.fill("user", "billing");
+        browser.fill("name", topic);
+        browser.click("Add");
+        browser.awaitText("tbody", "User:billing");
     }
 
     private void readOneOfThree(String group, TopicPartition from) throws Exception {

@@ -6428,7 +6428,7 @@ components:
       type: object
       required: [attempts]
       properties:
-        payloads: { type: array, items: { $ref: "#/components/schemas/BranchPayload" }, description: "Absent without the OPERATOR role; empty if no longer retained." }
+        payloads: { type: array, items: { $ref: "#/components/schemas/BranchPayload" }, description: "Absent without the OPERATOR role, or for a half message without the ADMIN role; empty if no longer retained." }
         attempts: { type: array, items: { $ref: "#/components/schemas/CallAttempt" }, description: "The last 200, oldest first." }
     BranchPayload:
       description: "The payload of a branch's calls."
