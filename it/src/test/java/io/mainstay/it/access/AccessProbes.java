@@ -12,17 +12,11 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.grpc.CallOptions;
-import io.grpc.ClientInterceptors;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.mainstay.client.ClientOptions;
 import io.mainstay.client.Credentials;
@@ -516,32 +510,12 @@ final class AccessProbes {
         };
     }
 
-    private interface Use<T> {
+    interface Use<T> {
         void accept(T client) throws Exception;
     }
 
-    private void grpc(String listener, String user, Use<io.grpc.Channel> use) throws Exception {
-        ManagedChannel channel =
-                Grpc.newChannelBuilderForAddress(
-                                "127.0.0.1",
-                                node.port(listener),
-                                InsecureChannelCredentials.create())
-                        .build();
-        Metadata headers = new Metadata();
-        headers.put(
-                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-                SecuredNode.basic(user));
-        try {
-            use.accept(
-                    ClientInterceptors.intercept(
-                            channel, MetadataUtils.newAttachHeadersInterceptor(headers)));
-        } finally {
-            channel.shutdownNow();
-        }
-    }
-
     private Request registry(String namespace, ClientFrame request) {
-        return user -> grpc("grpc", user, channel -> exchange(channel, namespace, request));
+        return user -> node.grpc("grpc", user, channel -> exchange(channel, namespace, request));
     }
 
     static void exchange(io.grpc.Channel channel, String namespace, ClientFrame request)
@@ -589,7 +563,7 @@ final class AccessProbes {
                         .setType(MethodDescriptor.MethodType.UNARY)
                         .setFullMethodName("dtmgimp.Dtm/NewGid")
                         .build();
-        grpc(
+        node.grpc(
                 "dtm-grpc",
                 user,
                 channel ->

@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// A string that [MarkerPlanter] stores in the namespace `default`, with the roles that may read it there.
 enum Marker {
@@ -32,20 +33,27 @@ enum Marker {
     /// Also in the retries and dead letters of RocketMQ, and the dead letters of a share group.
     RECORD_WITH_ACL(MachineId.LOGS, ADMIN),
     RECORD_WITH_REVOKED_ACL(MachineId.LOGS, ADMIN),
-    /// In a virtual host where no user has permissions, like the next one.
+    /// In a virtual host where no user has permissions, like the next two.
     MESSAGE(MachineId.QUEUES, ADMIN),
     RETAINED_MESSAGE(MachineId.MQTT, ADMIN),
+    HALF_MESSAGE(MachineId.TRANSACTIONS, ADMIN),
     JOB_TARGET(MachineId.JOBS, ADMIN, OPERATOR),
     JOB_PAYLOAD(MachineId.JOBS, ADMIN, OPERATOR),
     BRANCH_TARGET(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
     BRANCH_PAYLOAD(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
     BRANCH_HEADER(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
     BRANCH_RESPONSE(MachineId.TRANSACTIONS, ADMIN, OPERATOR),
+    /// Whoever has it can run the compensation.
+    COMPENSATION_TOKEN(MachineId.TRANSACTIONS, ADMIN),
+    WORKFLOW_STEP(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
+    SEATA_BRANCH(MachineId.TRANSACTIONS, ADMIN, OPERATOR, SERVICE),
     SUBSCRIBER(MachineId.MESSAGE_TOPICS, ADMIN, OPERATOR, SERVICE),
     ROUTE_URI(MachineId.ROUTES, ADMIN, OPERATOR),
     ROUTE_PREDICATE(MachineId.ROUTES, ADMIN, OPERATOR),
     ROUTE_FILTER(MachineId.ROUTES, ADMIN, OPERATOR),
-    ROUTE_METADATA(MachineId.ROUTES, ADMIN, OPERATOR);
+    ROUTE_METADATA(MachineId.ROUTES, ADMIN, OPERATOR),
+    /// An operator has published it to everyone, through a route and in a namespace of `dns.namespaces`.
+    PUBLISHED(MachineId.ROUTES, Role.values());
 
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{12,}");
 
@@ -69,18 +77,20 @@ enum Marker {
         return Base64.getEncoder().encodeToString(toString().getBytes(ISO_8859_1));
     }
 
-    /// Returns the markers in a response, also those in Base64.
-    static Set<Marker> in(String response) {
-        StringBuilder text = new StringBuilder(response);
-        BASE64.matcher(response)
+    private static String decodeRuns(String text) {
+        return BASE64.matcher(text)
                 .results()
                 .map(run -> run.group().length() % 4 == 1 ? run.group() + "A" : run.group())
-                .forEach(
-                        run ->
-                                text.append(
-                                        new String(Base64.getDecoder().decode(run), ISO_8859_1)));
+                .map(run -> new String(Base64.getDecoder().decode(run), ISO_8859_1))
+                .collect(Collectors.joining(" "));
+    }
+
+    /// Returns the markers in a response, also those that are encoded in Base64 once or twice.
+    static Set<Marker> in(String response) {
+        String decoded = decodeRuns(response);
+        String text = response + decoded + decodeRuns(decoded);
         Set<Marker> found = EnumSet.allOf(Marker.class);
-        found.removeIf(marker -> text.indexOf(marker.toString()) < 0);
+        found.removeIf(marker -> !text.contains(marker.toString()));
         return found;
     }
 }

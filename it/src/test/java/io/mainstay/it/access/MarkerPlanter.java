@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.rocketmq.RemotingWireClient;
+import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.RawMqttClient;
 
@@ -41,12 +43,15 @@ import java.util.stream.Stream;
 
 /// Stores every [Marker]. Whatever has a name is called `marked`, unless there are several.
 ///
-/// @param service the address of a server that responds with an error and [Marker#BRANCH_RESPONSE]
+/// @param service the address of a server that responds with an error and [Marker#BRANCH_RESPONSE], and not at all below `/broken`
 record MarkerPlanter(SecuredNode node, String service) {
 
     /// Each also has a stream of its name in the virtual host `/`.
     static final List<String> TOPICS =
             List.of("marked", "guarded", "revoked", ".DLQ.marked", ".RETRY.marked", "share-dead");
+
+    /// The only one in `dns.namespaces`.
+    static final String DNS_NAMESPACE = "published";
 
     void plantAll() throws Exception {
         plantKeys();
@@ -54,6 +59,7 @@ record MarkerPlanter(SecuredNode node, String service) {
         plantMessages();
         plantRecords();
         plantTransactions();
+        plantCompensationAndWorkflow();
         plantRoutes();
         put("/users/marked", "{'role':'CLIENT','password':'%s'}".formatted(Marker.PASSWORD));
         put("/access-keys/marked", "{'user':'marked','secret':'%s'}".formatted(Marker.PASSWORD));
@@ -105,6 +111,16 @@ record MarkerPlanter(SecuredNode node, String service) {
                 "/v1/agent/service/register",
                 "{'Name':'marked','ID':'marked','Address':'127.0.0.1','Port':1,'Meta':{'a':'%s'},'Check':{'HTTP':'http://%s/health','Interval':'1h','Status':'passing','Header':{'Authorization':['%s']}}}"
                         .formatted(Marker.INSTANCE, service, Marker.CHECK_HEADER));
+        put("/namespaces/" + DNS_NAMESPACE, "{}");
+        // Without a check, an address is only data.
+        String named = "{'Name':'named','Address':'%s.test','Port':1}";
+        String register = "/v1/agent/service/register";
+        node.asRoot("consul", "PUT", register, named.formatted(Marker.INSTANCE));
+        node.asRoot(
+                "consul",
+                "PUT",
+                register + "?ns=" + DNS_NAMESPACE,
+                named.formatted(Marker.PUBLISHED));
     }
 
     private void plantMessages() throws Exception {
@@ -114,6 +130,14 @@ record MarkerPlanter(SecuredNode node, String service) {
             channel.confirmSelect();
             channel.queueDeclare("marked", true, false, false, Map.of("x-queue-type", "classic"));
             channel.basicPublish("", "marked", null, bytes(Marker.MESSAGE));
+            channel.basicPublish(
+                    "",
+                    "marked",
+                    new AMQP.BasicProperties.Builder()
+                            .messageId("half")
+                            .headers(Map.of("x-hold", "checks"))
+                            .build(),
+                    bytes(Marker.HALF_MESSAGE));
             channel.waitForConfirmsOrDie(DEADLINE.toMillis());
         }
         try (var client = new RawMqttClient(node.port("mqtt"), 5)) {
@@ -255,6 +279,35 @@ record MarkerPlanter(SecuredNode node, String service) {
                                 .contains(Marker.BRANCH_RESPONSE));
     }
 
+    private void plantCompensationAndWorkflow() throws Exception {
+        String dtm = "/api/dtmsvr/";
+        node.asRoot("dtm", "POST", dtm + "prepare", "{'gid':'compensated','trans_type':'tcc'}");
+        node.asRoot(
+                "dtm",
+                "POST",
+                dtm + "registerBranch",
+                "{'gid':'compensated','trans_type':'tcc','branch_id':'01','confirm':'http://%s/a','cancel':'http://%s/mainstay/compensations/refund?token=%s','data':'{}'}"
+                        .formatted(service, service, Marker.COMPENSATION_TOKEN));
+        node.asRoot("dtm", "POST", dtm + "abort", "{'gid':'compensated','trans_type':'tcc'}");
+        node.asRoot(
+                "dtm",
+                "POST",
+                dtm + "prepareWorkflow",
+                "{'gid':'workflow','trans_type':'workflow','query_prepared':'http://%s/resume','custom_data':'{\\'name\\':\\'a\\'}'}"
+                        .formatted(service));
+        node.asRoot(
+                "dtm",
+                "POST",
+                dtm + "registerBranch",
+                "{'gid':'workflow','trans_type':'workflow','branch_id':'01','op':'action','status':'succeed','data':'%s'}"
+                        .formatted(Marker.WORKFLOW_STEP));
+        try (SeataWireClient seata = new SeataWireClient(node.port("seata"))) {
+            assertThat(seata.registerTm("marked", node.newToken(ROOT))).isTrue();
+            seata.addBranch(
+                    seata.begin(), SeataWireClient.TCC, "marked", Marker.SEATA_BRANCH.toString());
+        }
+    }
+
     /// The first route only nearly matches a request, so that an explanation shows both.
     private void plantRoutes() throws Exception {
         put(
@@ -266,6 +319,15 @@ record MarkerPlanter(SecuredNode node, String service) {
                 "'AddRequestHeader=X-A,$','AddRequestHeadersIfNotPresent=X-B:$','AddRequestParameter=a,$','AddResponseHeader=X-C,$','SetResponseHeader=X-D,$','RewriteRequestBody=a,$','SetRequestBodyField=a,$','Mirror=http://#/?key=$','SetRequestUri=http://#/$?key=$'"
                         .replace("$", Marker.ROUTE_FILTER.toString())
                         .replace("#", service);
+        put(
+                "/gateway/routes/published",
+                "{'uri':'no://op','predicates':['Path=/published'],'filters':['Respond=200,%s']}"
+                        .formatted(Marker.PUBLISHED));
+        put(
+                "/gateway/routes/broken",
+                "{'uri':'http://%s','predicates':['Path=/broken'],'filters':['SetRequestUri=http://%s/broken/$?key=$','AddRequestHeader=X-A,$']}"
+                        .formatted(service, service)
+                        .replace("$", Marker.ROUTE_FILTER.toString()));
         put(
                 "/gateway/routes/marked",
                 "{'uri':'%s','predicates':['Path=/marked/**'],'filters':[%s],'metadata':{'api-key':'%s'}}"

@@ -14,8 +14,10 @@ import io.mainstay.client.ClientOptions;
 import io.mainstay.client.Credentials;
 import io.mainstay.client.DocumentName;
 import io.mainstay.client.DocumentWatcher;
+import io.mainstay.it.nacos.NacosWireClient;
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.rocketmq.RemotingWireClient;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.RawMqttClient;
 
 import jakarta.jms.JMSContext;
@@ -28,7 +30,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.zookeeper.ZooKeeper;
 
+import java.io.DataInputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +40,7 @@ import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The ways to read what [MarkerPlanter] has stored, on all listeners but the admin API.
+/// The ways to read what [MarkerPlanter] has stored, on the listeners that have no class of their own.
 final class MarkerReaders {
 
     /// Returns everything that the node has sent. A denial may be an exception.
@@ -44,7 +48,7 @@ final class MarkerReaders {
         String as(String user) throws Exception;
     }
 
-    /// @param listener the name of a head
+    /// @param listener the id of a port
     record Reader(String listener, String request, Read read) {}
 
     private final SecuredNode node;
@@ -71,12 +75,6 @@ final class MarkerReaders {
             }
         }
         get(
-                "dtm",
-                "/api/dtmsvr/all",
-                "/api/dtmsvr/query?gid=marked",
-                "/api/dtmsvr/scanKV",
-                "/api/dtmsvr/queryKV");
-        get(
                 "rabbitmq",
                 "/api/overview",
                 "/api/definitions",
@@ -89,7 +87,20 @@ final class MarkerReaders {
         all.add(new Reader("kafka", "all topics", this::consume));
         for (String topic : MarkerPlanter.TOPICS) {
 
-            all.add(new Reader("rocketmq", topic, user -> pull(user, topic.replace('.', '%'))));
+            for (String listener : List.of("rocketmq", "rocketmq-broker")) {
+                all.add(
+                        new Reader(
+                                listener,
+                                topic,
+                                user -> pull(listener, user, topic.replace('.', '%'))));
+            }
+            all.add(
+                    new Reader(
+                            "rocketmq-grpc",
+                            topic,
+                            user ->
+                                    new RocketMqGrpcProbes(node)
+                                            .receive(user, topic.replace('.', '%'))));
             all.add(new Reader("amqp", "stream " + topic, user -> readStream(user, topic)));
             addQueue("/", topic);
         }
@@ -111,7 +122,22 @@ final class MarkerReaders {
                                     node.http(user, "nacos", "GET", "/nacos/v1/" + request, "")
                                             .body()));
         }
+        all.add(new Reader("nacos-grpc", "document", this::queryDocument));
         all.add(new Reader("grpc", "document", this::watchDocument));
+        all.add(new Reader("redis-sentinel", "marked", this::readSentinel));
+        for (String zone : List.of("", ".default.ns")) {
+            all.add(
+                    new Reader(
+                            "dns",
+                            "named" + zone,
+                            _ -> resolve("named.service" + zone + ".consul")));
+        }
+        for (String path : List.of("/published", "/broken", "/unknown")) {
+            get("gateway", path);
+        }
+        for (String query : List.of("", "?namespace=default")) {
+            all.add(new Reader("gateway", "script" + query, user -> runScript(user, query)));
+        }
     }
 
     List<Reader> all() {
@@ -172,8 +198,10 @@ final class MarkerReaders {
         return values.toString();
     }
 
-    private String pull(String user, String topic) throws Exception {
-        try (RemotingWireClient client = RemotingProbes.connect(node, user)) {
+    private String pull(String listener, String user, String topic) throws Exception {
+        try (RemotingWireClient client =
+                new RemotingWireClient("127.0.0.1:" + node.port(listener))
+                        .signedWith(RemotingProbes.createKey(node, user), PASSWORD)) {
             byte[] body = client.call(11, queueFields("of-" + user, topic)).getBody();
             return body == null ? "" : new String(body, ISO_8859_1);
         }
@@ -290,5 +318,55 @@ final class MarkerReaders {
                     .get()
                     .toString();
         }
+    }
+
+    private String queryDocument(String user) throws Exception {
+        try (var client = new NacosWireClient(node.nacosAddress(), node.nacosToken(user)).setUp()) {
+            return client.call(
+                            "ConfigQueryRequest",
+                            "{'dataId':'application.properties','group':'marked'}")
+                    .toString();
+        }
+    }
+
+    private String readSentinel(String user) throws Exception {
+        try (RawRedisSocket client = new RawRedisSocket(node.port("redis-sentinel"))) {
+            return client.call("AUTH " + user + " '" + PASSWORD + "'", "GET marked", "SLOWLOG GET");
+        }
+    }
+
+    /// Sends a query for all types of records.
+    private String resolve(String name) throws Exception {
+        ByteBuffer query = ByteBuffer.allocate(name.length() + 20);
+        query.putShort((short) (query.capacity() - 2))
+                .putInt(0)
+                .putShort((short) 1)
+                .put(new byte[6]);
+        for (String label : name.split("\\.", -1)) {
+            query.put((byte) label.length()).put(label.getBytes(ISO_8859_1));
+        }
+        query.put((byte) 0).putShort((short) 255).putShort((short) 1);
+        try (Socket socket = new Socket("127.0.0.1", node.port("dns"))) {
+            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.getOutputStream().write(query.array());
+            DataInputStream response = new DataInputStream(socket.getInputStream());
+            return new String(response.readNBytes(response.readUnsignedShort()), ISO_8859_1);
+        }
+    }
+
+    /// Publishes a Redis key through a route of the user's own.
+    private String runScript(String user, String query) throws Exception {
+        String path = "/script-of-" + user + query.length();
+        String route = "/api/v1/gateway/routes" + path + query;
+        String json =
+                "{'uri':'no://op','predicates':['Path=%s'],'filters':[{'name':'RequestScript','args':{'source':'respond(200, redis.call([[GET]], [[marked]]) or [[none]])'}}]}";
+        if (node.http(user, "http", "PUT", route, json.formatted(path)).status() >= 300) {
+            return "";
+        }
+        Conditions.await(
+                "the route",
+                DEADLINE,
+                () -> node.http(user, "gateway", "GET", path, "").status() == 200);
+        return node.http(user, "gateway", "GET", path, "").body();
     }
 }

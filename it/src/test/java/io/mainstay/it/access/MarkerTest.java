@@ -9,7 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.DerivedPort;
+import io.mainstay.head.base.HeadPort;
 import io.mainstay.it.access.MarkerReaders.Reader;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.server.modules.ServerModules;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,13 +35,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Checks that permission belongs to the data, whichever way it is read. It stores a [Marker] in
-/// every store and secret field, and reads through every listener and every GET route of the admin
-/// API with every role. A new state machine or head fails it until it is listed.
+/// every store and secret field, and reads through every listener and the admin API with
+/// every role. A new state machine, listener or admin route fails it until it is covered.
 class MarkerTest {
 
     /// The state machines that hold only names, numbers and settings.
@@ -68,54 +68,26 @@ class MarkerTest {
                     MachineId.REGISTRY_SHARDS,
                     MachineId.PROBE);
 
-    /// The heads that have no logins, or no request that returns a stored value. RocketMQ's gRPC
-    /// port uses the same sessions as its remoting ports, and has rows in [AccessProbes].
-    private static final Set<String> WITHOUT_READER =
-            Set.of("dns", "gateway", "seata", "dtm-grpc", "rocketmq-grpc");
+    /// The listeners that add TLS, WebSocket or a second port to the handlers of another.
+    private static final Set<String> ALIASES =
+            Set.of(
+                    "amqps",
+                    "dtm-grpc-tls",
+                    "gateway-tls",
+                    "grpc-tls",
+                    "kafka-tls",
+                    "zookeeper-tls",
+                    "stomp-ws",
+                    "mqtt-ws",
+                    "rocketmq-vip");
 
-    /// Their responses are endless or large. [AccessProbes] and the tests of the admin API cover them.
-    private static final Set<String> STREAMS = Set.of("/api/v1/backup", "/api/v1/registry/events");
-
-    /// The values of path parameters, where `marked` is not the only one.
-    private static final Map<String, List<String>> PARAMETERS =
-            Map.of(
-                    "topic",
-                    Stream.concat(
-                                    MarkerPlanter.TOPICS.stream(),
-                                    Stream.of("%25DLQ%25marked", "%25RETRY%25marked"))
-                            .toList(),
-                    "queue",
-                    MarkerPlanter.TOPICS,
-                    "route",
-                    List.of("marked", "near"),
-                    "document",
-                    List.of("application.properties"),
-                    "id",
-                    List.of("marked", "marked@127.0.0.1"),
-                    "namespace",
-                    List.of("default"),
-                    "database",
-                    List.of("0"),
-                    "partition",
-                    List.of("0"),
-                    "command",
-                    List.of("dump", "conf", "cons", "mntr"));
-
-    /// Each route is called with each of these.
-    private static final List<String> QUERIES =
-            List.of(
-                    "",
-                    "?namespace=default&vhost=private&path=/guarded&store=etcd",
-                    "?namespace=default&name=marked&key=marked&path=/marked&store=consul");
-
-    private static final Pattern GET_ROUTE =
-            Pattern.compile("(?m)^  (/\\S+):\n(?:    .*\n)*?    get:");
-    private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
+    /// Their readers only show that every marker is absent.
+    private static final Set<String> WITHOUT_DATA = Set.of("rabbitmq-metrics", "redis-sentinel");
 
     @AutoClose private static SecuredNode node;
     private static HttpServer service;
     private static final List<Reader> READERS = new ArrayList<>();
-    private static final List<String> REVISIONS = new ArrayList<>();
+    private static AdminMarkerReaders admin;
 
     @BeforeAll
     static void plant(@TempDir Path directory) throws Exception {
@@ -123,6 +95,10 @@ class MarkerTest {
         service.createContext(
                 "/",
                 exchange -> {
+                    if (exchange.getRequestURI().getPath().startsWith("/broken")) {
+                        exchange.close();
+                        return;
+                    }
                     byte[] body =
                             exchange.getRequestURI().getPath().equals("/health")
                                     ? new byte[1]
@@ -132,69 +108,27 @@ class MarkerTest {
                     exchange.close();
                 });
         service.start();
-        node = new SecuredNode(directory, Map.of());
+        node =
+                new SecuredNode(
+                        directory,
+                        Map.of(
+                                "rocketmq-grpc.enabled",
+                                "true",
+                                "dns.enabled",
+                                "true",
+                                "dns.namespaces",
+                                MarkerPlanter.DNS_NAMESPACE));
         new MarkerPlanter(node, "127.0.0.1:" + service.getAddress().getPort()).plantAll();
-        for (String versions :
-                List.of("/gateway/versions", "/documents/marked/application.properties/versions")) {
-            Pattern.compile("\"revision\":(\\d+)")
-                    .matcher(node.api(ROOT, "GET " + versions, "", 200))
-                    .results()
-                    .forEach(each -> REVISIONS.add(each.group(1)));
-        }
+        List<String> gids = AdminMarkerReaders.findAll(node, "/transactions", "\"gid\":\"([^\"]+)");
+        admin = new AdminMarkerReaders(node, gids);
         READERS.addAll(new MarkerReaders(node).all());
-        addAdminReaders();
+        READERS.addAll(new TransactionMarkerReaders(node, gids).all());
+        READERS.addAll(admin.all());
     }
 
     @AfterAll
     static void stop() {
         service.stop(0);
-    }
-
-    private static void addAdminReaders() throws Exception {
-        List<String> routes =
-                GET_ROUTE
-                        .matcher(node.api(ROOT, "GET /openapi.yaml", "", 200))
-                        .results()
-                        .map(each -> each.group(1))
-                        .toList();
-        assertThat(routes).containsAll(STREAMS).contains("/api/v1/jobs/{job}");
-        routes.stream()
-                .filter(route -> !STREAMS.contains(route))
-                .flatMap(MarkerTest::expand)
-                .forEach(path -> QUERIES.forEach(query -> addAdminReader("GET", path + query, "")));
-        addAdminReader("POST", "/api/v1/gateway/explain", "{'url':'http://shop.example/marked/a'}");
-        addAdminReader(
-                "POST",
-                "/api/v1/redis/databases/0/command?namespace=default",
-                "{'arguments':['GET','marked']}");
-        for (String path : List.of("/marked", "/guarded")) {
-            addAdminReader(
-                    "POST",
-                    "/api/v1/coordination/znodes/export?namespace=default",
-                    "{'path':'" + path + "'}");
-        }
-        expand("/api/v1/messaging/topics/{topic}/scan?namespace=default")
-                .forEach(path -> addAdminReader("POST", path, "{}"));
-    }
-
-    private static Stream<String> expand(String path) {
-        Matcher parameter = PARAMETER.matcher(path);
-        if (!parameter.find()) {
-            return Stream.of(path);
-        }
-        String name = parameter.group(1);
-        return (name.equals("revision")
-                        ? REVISIONS
-                        : PARAMETERS.getOrDefault(name, List.of("marked")))
-                .stream().flatMap(value -> expand(path.replace("{" + name + "}", value)));
-    }
-
-    private static void addAdminReader(String method, String path, String json) {
-        READERS.add(
-                new Reader(
-                        "http",
-                        method + " " + path,
-                        user -> node.http(user, "http", method, path, json).body()));
     }
 
     @Test
@@ -209,10 +143,9 @@ class MarkerTest {
 
     /// A reader that finds nothing even for an admin would prove nothing.
     @Test
-    void everyHeadHasAReaderThatFindsAMarker() {
-        Set<String> working = new TreeSet<>(WITHOUT_READER);
-        // These only show that a marker is absent.
-        working.add("rabbitmq-metrics");
+    void everyListenerHasAReaderThatFindsAMarker() {
+        Set<String> working = new TreeSet<>(ALIASES);
+        working.addAll(WITHOUT_DATA);
         for (Reader reader : READERS) {
             if (!working.contains(reader.listener()) && !Marker.in(read(reader, ROOT)).isEmpty()) {
                 working.add(reader.listener());
@@ -221,7 +154,28 @@ class MarkerTest {
 
         assertThat(working)
                 .containsExactlyInAnyOrderElementsOf(
-                        ServerModules.MAINSTAY.heads().stream().map(HeadFactory::name).toList());
+                        ServerModules.MAINSTAY.heads().stream()
+                                .flatMap(
+                                        head ->
+                                                Stream.concat(
+                                                        head.ports().stream().map(HeadPort::id),
+                                                        head.derivedPorts().stream()
+                                                                .map(DerivedPort::id)))
+                                .toList());
+    }
+
+    @Test
+    void everyAdminRouteIsReadOrListed() throws Exception {
+        List<String> listed =
+                Files.readAllLines(Path.of("src/test/resources/admin-routes-without-marker.txt"))
+                        .stream()
+                        .filter(line -> !line.startsWith("#"))
+                        .toList();
+
+        assertThat(admin.unreadRoutes())
+                .as(
+                        "add a reader, unless the response has no stored value that the caller could not read with GET")
+                .containsExactlyInAnyOrderElementsOf(listed);
     }
 
     @ParameterizedTest
@@ -244,12 +198,12 @@ class MarkerTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ADMIN")
-    void roleInAnotherNamespaceReadsNone(Role role) throws Exception {
+    void roleInAnotherNamespaceReadsOnlyWhatIsPublished(Role role) throws Exception {
         String user = "other-" + role.number();
         node.createTeamUser(user, role.name(), "team-a");
         node.permit(user);
 
-        assertThat(readAll(user)).isEmpty();
+        assertThat(readAll(user)).containsOnlyKeys(Marker.PUBLISHED);
     }
 
     @Test
@@ -261,6 +215,11 @@ class MarkerTest {
             assertThat(node.api(ROOT, "GET " + search, "", 200)).contains("\"marked\"");
             assertThat(node.api("searcher", "GET " + search, "", 200)).doesNotContain("\"marked\"");
         }
+        node.createUser("searching-operator", "OPERATOR");
+        String token = "GET /transactions?search=MARKCOMP";
+        assertThat(node.api(ROOT, token, "", 200)).contains("\"compensated\"");
+        assertThat(node.api("searching-operator", token, "", 200))
+                .doesNotContain("\"compensated\"");
         assertThat(node.api("searcher", "GET /transactions?search=127.0.0.1", "", 200))
                 .contains("\"marked\"");
     }

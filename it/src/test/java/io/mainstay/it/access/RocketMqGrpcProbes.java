@@ -148,15 +148,32 @@ record RocketMqGrpcProbes(SecuredNode node) {
     }
 
     private static Status receive(MessagingServiceBlockingStub stub, Resource group) {
+        return receive(stub, group, TOPIC, 1).getLast().getStatus();
+    }
+
+    /// Returns the responses to a consumer in the user's own group.
+    String receive(String user, String topic) throws Exception {
+        return callAs(
+                        user,
+                        (stub, _) ->
+                                receive(stub, resource("grpc-" + user), resource(topic), 3_600))
+                .toString();
+    }
+
+    private static List<ReceiveMessageResponse> receive(
+            MessagingServiceBlockingStub stub,
+            Resource group,
+            Resource topic,
+            int invisibleSeconds) {
         var request =
                 ReceiveMessageRequest.newBuilder()
                         .setGroup(group)
-                        .setMessageQueue(MessageQueue.newBuilder().setTopic(TOPIC))
+                        .setMessageQueue(MessageQueue.newBuilder().setTopic(topic))
                         .setBatchSize(1)
-                        .setInvisibleDuration(Duration.newBuilder().setSeconds(1));
+                        .setInvisibleDuration(Duration.newBuilder().setSeconds(invisibleSeconds));
         List<ReceiveMessageResponse> responses = new ArrayList<>();
         stub.receiveMessage(request.build()).forEachRemaining(responses::add);
-        return responses.getLast().getStatus();
+        return responses;
     }
 
     private <T> T callAs(String user, Call<T> call) throws Exception {

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.server.config.ConfigLoader;
@@ -143,6 +149,24 @@ final class SecuredNode implements AutoCloseable {
                 TOKEN.matcher(asRoot("http", "PUT", "/api/v1/users/" + user + "/tokens/test", ""));
         assertThat(token.find()).isTrue();
         return token.group(1);
+    }
+
+    void grpc(String listener, String user, AccessProbes.Use<io.grpc.Channel> use)
+            throws Exception {
+        ManagedChannel channel =
+                Grpc.newChannelBuilderForAddress(
+                                "127.0.0.1", port(listener), InsecureChannelCredentials.create())
+                        .build();
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic(user));
+        try {
+            use.accept(
+                    ClientInterceptors.intercept(
+                            channel, MetadataUtils.newAttachHeadersInterceptor(headers)));
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     RawRedisSocket redis(String user) throws IOException {

@@ -22,7 +22,7 @@ public final class SeataWireClient implements AutoCloseable {
 
     static final int BRANCH_COMMIT = 3;
     static final int BRANCH_ROLLBACK = 5;
-    static final int COMMIT = 7;
+    public static final int COMMIT = 7;
     static final int ROLLBACK = 9;
 
     private static final int BEGIN = 1;
@@ -63,9 +63,15 @@ public final class SeataWireClient implements AutoCloseable {
     }
 
     boolean registerRm(String application, String resource) throws IOException {
+        return registerRm(application, resource, "");
+    }
+
+    /// @param extra such as `ak=TOKEN`
+    public boolean registerRm(String application, String resource, String extra)
+            throws IOException {
         Fields fields =
                 out -> {
-                    identify(out, application, "");
+                    identify(out, application, extra);
                     out.writeInt(resource.length());
                     out.writeBytes(resource);
                 };
@@ -114,13 +120,19 @@ public final class SeataWireClient implements AutoCloseable {
     }
 
     long addBranch(String xid, int branchType, String resource) throws IOException {
+        return addBranch(xid, branchType, resource, "");
+    }
+
+    public long addBranch(String xid, int branchType, String resource, String data)
+            throws IOException {
         Fields fields =
                 out -> {
                     out.writeUTF(xid);
                     out.writeByte(branchType);
                     out.writeUTF(resource);
                     out.writeInt(0);
-                    out.writeInt(0);
+                    out.writeInt(data.length());
+                    out.writeBytes(data);
                 };
         return succeeded(call(BRANCH_REGISTER, fields)).readLong();
     }
@@ -154,7 +166,7 @@ public final class SeataWireClient implements AutoCloseable {
     }
 
     /// Sends [#COMMIT] or [#ROLLBACK] and does not wait for the response.
-    void decide(int type, String xid) throws IOException {
+    public void decide(int type, String xid) throws IOException {
         Fields fields =
                 out -> {
                     out.writeUTF(xid);
@@ -172,6 +184,11 @@ public final class SeataWireClient implements AutoCloseable {
         Frame frame = receive();
         return new Call(
                 frame.id(), frame.type(), frame.fields().readUTF(), frame.fields().readLong());
+    }
+
+    /// Returns the bytes that have arrived, without waiting.
+    public byte[] readAvailable() throws IOException {
+        return socket.getInputStream().readNBytes(socket.getInputStream().available());
     }
 
     void respond(Call call, int branchStatus) throws IOException {
