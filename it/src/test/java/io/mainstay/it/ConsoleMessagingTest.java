@@ -71,6 +71,7 @@ class ConsoleMessagingTest {
                     users + role.toLowerCase(java.util.Locale.ROOT),
                     "{\"role\":\"%s\",\"password\":\"%s\"}".formatted(role, PASSWORD));
         }
+        permitOperator("/");
         browser.click("Sign out");
         signIn("operator");
         browser.errors();
@@ -373,6 +374,7 @@ class ConsoleMessagingTest {
                         node.httpUrl() + "/api/v1/messaging/vhosts");
         assertThat(String.valueOf(vhosts))
                 .contains("\"name\":\"team\",\"description\":\"\",\"defaultQueueType\":\"quorum\"");
+        permitOperator("team");
         open("queues", "team");
         browser.click("New queue\u2026");
         browser.fill("name", "its-own");
@@ -581,5 +583,23 @@ class ConsoleMessagingTest {
         signIn("operator");
         // The sign-in form's first request was rejected, as expected.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
+    }
+
+    private static void permitOperator(String vhost) throws Exception {
+        String root =
+                Base64.getEncoder()
+                        .encodeToString(("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        assertThat(
+                        TestHttp.call(
+                                        "PUT",
+                                        node.httpUrl()
+                                                + "/api/v1/messaging/permissions/operator?vhost="
+                                                + vhost,
+                                        "{\"configure\":\".*\",\"write\":\".*\",\"read\":\".*\"}",
+                                        "application/json",
+                                        "Authorization",
+                                        "Basic " + root)
+                                .status())
+                .isEqualTo(200);
     }
 }

@@ -162,7 +162,7 @@ class AdminAuthenticationTest {
     void writeWithOnlyACookieIsRejected() throws Exception {
         api.createUsers();
         String[] cookie = cookie(signIn("operator"));
-        String path = "/messaging/queues/q";
+        String path = "/messaging/vhosts/v";
         assertThat(api.put(path, "", cookie).code()).isEqualTo("cross-site");
         for (String site : List.of("cross-site", "same-site")) {
             assertThat(
