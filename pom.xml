@@ -173,6 +173,7 @@
     <re2j.version>1.8</re2j.version>
     <selenium.version>4.52.0</selenium.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
     <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
@@ -385,6 +386,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>

@@ -13,22 +13,16 @@ public final class ConfigTextFile {
 
     private ConfigTextFile() {}
 
-    /// Returns the UTF-8 content without a byte order mark.
+    /// Returns the content, decoded by [TextDecoder].
     ///
     /// @throws IOException with a message that names the file
     public static String read(Path file) throws IOException {
-        byte[] bytes;
         try {
-            bytes = Files.readAllBytes(file);
+            return TextDecoder.decode(Files.readAllBytes(file));
+        } catch (TextDecoder.InvalidTextException invalid) {
+            throw new IOException(file + ": " + invalid.getMessage(), invalid);
         } catch (IOException unreadable) {
             throw new IOException(file + " cannot be read: " + unreadable, unreadable);
-        }
-        try {
-            String text =
-                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (CharacterCodingException notUtf8) {
-            throw new IOException(file + " is not valid UTF-8: save it as UTF-8", notUtf8);
         }
     }
 }

@@ -258,11 +258,9 @@ class AdminApiResponsesTest {
         JsonNode whole = get(path);
         List<String> all = items(whole);
         assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");
-        // All tables share their routes, which TableResourceTest covers.
-        boolean isTable = document.path("paths").path("/api/v1" + template).has("x-table");
         assertThat(all)
                 .hasSizeGreaterThanOrEqualTo(
-                        isTable || EMPTY.contains(template) ? 0 : NAMES.size());
+                        EMPTY.contains(template) ? 0 : NAMES.size());
 
         int pages = Math.max(1, (all.size() + 1) / 2);
         List<String> paged = new ArrayList<>();

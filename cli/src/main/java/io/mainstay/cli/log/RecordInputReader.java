@@ -1,5 +1,6 @@
 package io.mainstay.cli.log;
 
+import io.mainstay.platform.TextDecoder;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
@@ -32,15 +33,6 @@ import java.util.function.Consumer;
 /// @param charset applies to text without a byte order mark
 record RecordInputReader(Format format, @Nullable String keySeparator, Charset charset) {
     static final int MAX_VALUE_BYTES = 4 << 20;
-
-    /// UTF-32LE comes first, because its byte order mark starts with that of UTF-16LE.
-    private static final List<Charset> MARKED =
-            List.of(
-                    StandardCharsets.UTF_32LE,
-                    StandardCharsets.UTF_32BE,
-                    StandardCharsets.UTF_8,
-                    StandardCharsets.UTF_16LE,
-                    StandardCharsets.UTF_16BE);
 
     private static final List<String> FIELDS =
             List.of("key", "keyEncoding", "payload", "encoding", "headers", "partition", "timeMs");
@@ -104,26 +96,8 @@ record RecordInputReader(Format format, @Nullable String keySeparator, Charset c
         };
     }
 
-    /// Returns a reader that fails on malformed input instead of replacing it.
     private BufferedReader decode(InputStream bytes) throws IOException {
-        BufferedInputStream in = new BufferedInputStream(bytes);
-        for (Charset marked : MARKED) {
-            if (skipPrefix(in, "\uFEFF".getBytes(marked))) {
-                return new BufferedReader(new InputStreamReader(in, marked.newDecoder()));
-            }
-        }
-        return new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
-    }
-
-    private static boolean skipPrefix(BufferedInputStream in, byte[] prefix) throws IOException {
-        in.mark(prefix.length);
-        for (byte expected : prefix) {
-            if (in.read() != Byte.toUnsignedInt(expected)) {
-                in.reset();
-                return false;
-            }
-        }
-        return true;
+        return new BufferedReader(TextDecoder.reader(bytes, charset));
     }
 
     private void readLines(

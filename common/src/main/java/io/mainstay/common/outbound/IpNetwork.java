@@ -1,5 +1,6 @@
 package io.mainstay.common.outbound;
 
+import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 
 /// A CIDR block.
@@ -26,6 +27,17 @@ public record IpNetwork(InetAddress address, int bits) {
                 "'"
                         + text
                         + "' is not a valid network; allowed: CIDR notation such as 10.1.0.0/16 or fd00::/8, or an IP address");
+    }
+
+    /// Parses an IPv6 address or four decimal numbers. Returns `null` for any other text, without a DNS lookup.
+    public static @Nullable InetAddress literal(String text) {
+        boolean isIpv4 = text.matches("\\d{1,3}(\\.\\d{1,3}){3}");
+        boolean isIpv6 = text.indexOf(':') >= 0 && text.matches("[0-9a-fA-F:.]+");
+        try {
+            return isIpv4 || isIpv6 ? InetAddress.ofLiteral(text) : null;
+        } catch (IllegalArgumentException notAnAddress) {
+            return null;
+        }
     }
 
     public boolean contains(InetAddress other) {

@@ -93,11 +93,11 @@ class GitMirrorTest {
     }
 
     @Test
-    void masterNeverServesMainAndLegacyFilesDoNotBlockACommit() throws Exception {
+    void masterNeverServesMainAndOtherFilesDoNotBlockACommit() throws Exception {
         git.git("checkout -b main");
         Files.write(
                 git.directory.resolve("shop.properties"),
-                "a=café".getBytes(StandardCharsets.ISO_8859_1));
+                "a=café".getBytes(StandardCharsets.UTF_8));
         git.commit("docs/shop copy.yml", "a: 3");
         try (EmbeddedNode node = EmbeddedNode.start(directory, git.settings(POLLING))) {
             awaitShop(node, "main", "a: café");

@@ -1,5 +1,7 @@
 package io.mainstay.server.config;
 
+import io.mainstay.platform.TextDecoder.InvalidTextException;
+import io.mainstay.platform.TextDecoder;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 
 import org.jspecify.annotations.Nullable;
@@ -67,9 +69,11 @@ final class YamlConfigReader {
                         .build();
         try {
             String text = readText();
-            if (text != null && isShallow(settings, text)) {
+            if (isShallow(settings, text)) {
                 new Compose(settings).composeString(text).ifPresent(this::readDocument);
             }
+        } catch (InvalidTextException invalid) {
+            report(file.toString(), invalid.line(), String.valueOf(invalid.getMessage()));
         } catch (NoSuchFileException missing) {
             report(file.toString(), 0, "the configuration file does not exist");
         } catch (IOException e) {
@@ -97,32 +101,14 @@ final class YamlConfigReader {
         return true;
     }
 
-    /// Returns the content without a byte order mark. Reports a problem and returns null if the
-    /// file is not UTF-8.
-    private @Nullable String readText() throws IOException {
+    private String readText() throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException("it is a directory");
         }
         if (Files.size(file) > MAX_BYTES) {
             throw new IOException("it is larger than 1 MiB");
         }
-        byte[] bytes = Files.readAllBytes(file);
-        ByteBuffer remaining = ByteBuffer.wrap(bytes);
-        CharBuffer text = CharBuffer.allocate(bytes.length + 1);
-        boolean utf8 = !StandardCharsets.UTF_8.newDecoder().decode(remaining, text, true).isError();
-        text.flip();
-        // UTF-16 text is full of zero bytes, yet may be valid UTF-8.
-        if (!utf8 || text.toString().indexOf('\0') >= 0) {
-            int line = 1 + (int) text.chars().filter(character -> character == '\n').count();
-            report(
-                    file.toString(),
-                    utf8 ? 0 : line,
-                    "the configuration file is not in UTF-8: save it in that encoding");
-            return null;
-        }
-        return text.length() > 0 && text.charAt(0) == '\uFEFF'
-                ? text.subSequence(1, text.length()).toString()
-                : text.toString();
+        return TextDecoder.decode(Files.readAllBytes(file));
     }
 
     private void readDocument(Node root) {

@@ -143,14 +143,14 @@ class ConfigLoaderTest {
         assertThat(rejected(latin, Map.of()))
                 .hasMessage(
                         latin
-                                + ":2: the configuration file is not in UTF-8: save it in that encoding");
+                                + ":2: the text is not UTF-8: save the file as UTF-8");
 
         Path utf16 = directory.resolve("utf16.yaml");
         Files.write(utf16, "http.port: 1\n".getBytes(UTF_16LE));
         assertThat(rejected(utf16, Map.of()))
                 .hasMessage(
                         utf16
-                                + ": the configuration file is not in UTF-8: save it in that encoding");
+                                + ": the text has NUL characters: if it is UTF-16, save the file as UTF-8");
     }
 
     @Test

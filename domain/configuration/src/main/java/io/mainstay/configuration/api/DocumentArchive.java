@@ -114,7 +114,7 @@ public final class DocumentArchive {
             return "";
         }
         checkUtf8(path, bytes);
-        return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+        return DocumentContent.wrap(bytes).textWithoutMark();
     }
 
     private static void checkUtf8(String path, byte[] bytes) throws InvalidException {

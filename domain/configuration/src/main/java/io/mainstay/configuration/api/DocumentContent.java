@@ -58,6 +58,12 @@ public final class DocumentContent {
         return new String(bytes, UTF_8);
     }
 
+    /// Returns the text for a parser, without the byte order mark that is stored with it.
+    public String textWithoutMark() {
+        String text = text();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
     /// Whether the bytes are valid UTF-8. Other contents are rejected: every protocol carries text, and
     /// a client whose MD5 of that text differs from ours would reload it forever.
     public boolean isUtf8() {

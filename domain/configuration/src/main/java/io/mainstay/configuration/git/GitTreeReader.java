@@ -1,5 +1,6 @@
 package io.mainstay.configuration.git;
 
+import io.mainstay.common.Utf8Validator;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
@@ -103,13 +104,8 @@ final class GitTreeReader {
         byte[] bytes =
                 objects.open(files.getObjectId(0)).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
         DocumentContent content = DocumentContent.wrap(bytes);
-        if (!content.isUtf8() && path.endsWith(".properties")) {
-            // The standard encoding of this format. A zero byte indicates UTF-16 instead.
-            String text = new String(bytes, StandardCharsets.ISO_8859_1);
-            content = text.indexOf(0) < 0 ? DocumentContent.of(text) : content;
-        }
-        if (!content.isUtf8()) {
-            return "is not valid UTF-8";
+        if (Utf8Validator.validate(bytes) instanceof String invalid) {
+            return invalid;
         }
         drafts.put(
                 key,

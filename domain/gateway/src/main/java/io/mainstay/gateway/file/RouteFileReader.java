@@ -76,7 +76,7 @@ public final class RouteFileReader {
         }
         boolean properties = name.toLowerCase(Locale.ROOT).endsWith(".properties");
         try {
-            String text = FileTextDecoder.decode(bytes, properties);
+            String text = FileTextDecoder.decode(bytes);
             if (name.toLowerCase(Locale.ROOT).endsWith(".json") || text.startsWith("[")) {
                 // JSON may be indented with tabs, and has none within strings.
                 text = text.replace('\t', ' ');

@@ -1,5 +1,12 @@
 package io.mainstay.gateway.filter;
 
+import java.nio.charset.UnsupportedCharsetException;
+import java.nio.charset.IllegalCharsetNameException;
+import java.util.Arrays;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HeaderFields;
@@ -27,7 +34,7 @@ sealed interface BodyEdit {
     boolean appliesTo(HeaderFields headers);
 
     /// Returns the edited body, or `null` if the body does not match its declared content type.
-    byte @Nullable [] apply(FilterContext context, byte[] body);
+    byte @Nullable [] apply(FilterContext context, HeaderFields headers, byte[] body);
 
     /// Parses `RewriteRequestBody=regexp, replacement`, `SetRequestBodyField=customer.id,
     /// {caller}`, `RemoveRequestBodyField=customer.id`, or their response counterparts.
@@ -64,9 +71,10 @@ sealed interface BodyEdit {
         return type == null ? "" : type.toLowerCase(Locale.ROOT).replaceAll("\\s*;.*", "");
     }
 
-    /// Rewrites UTF-8 text. Any other body is read as ISO-8859-1, which preserves all bytes outside
-    /// the matches, so that one invalid byte does not disable the filter.
+    /// Rewrites text in the charset of its content type, by default UTF-8.
     record RegexRewrite(RegexReplacement replacement) implements BodyEdit {
+
+        private static final Pattern CHARSET = Pattern.compile("(?i);\\s*charset=\"?([^\";\\s]+)");
 
         @Override
         public boolean appliesTo(HeaderFields headers) {
@@ -76,18 +84,15 @@ sealed interface BodyEdit {
         }
 
         @Override
-        public byte[] apply(FilterContext context, byte[] body) {
+        public byte @Nullable [] apply(FilterContext context, HeaderFields headers, byte[] body) {
+            Matcher declared = CHARSET.matcher(String.valueOf(headers.first("content-type")));
             try {
-                String text =
-                        StandardCharsets.UTF_8
-                                .newDecoder()
-                                .decode(ByteBuffer.wrap(body))
-                                .toString();
-                return replacement.applyTo(text).getBytes(StandardCharsets.UTF_8);
-            } catch (CharacterCodingException notUtf8) {
-                return replacement
-                        .applyTo(new String(body, StandardCharsets.ISO_8859_1))
-                        .getBytes(StandardCharsets.ISO_8859_1);
+                Charset charset = declared.find() ? Charset.forName(declared.group(1)) : StandardCharsets.UTF_8;
+                String text = charset.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+                ByteBuffer edited = charset.newEncoder().encode(CharBuffer.wrap(replacement.applyTo(text)));
+                return Arrays.copyOf(edited.array(), edited.limit());
+            } catch (CharacterCodingException | IllegalCharsetNameException | UnsupportedCharsetException | UnsupportedOperationException invalid) {
+                return null;
             }
         }
     }
@@ -105,7 +110,7 @@ sealed interface BodyEdit {
         }
 
         @Override
-        public byte @Nullable [] apply(FilterContext context, byte[] body) {
+        public byte @Nullable [] apply(FilterContext context, HeaderFields headers, byte[] body) {
             JsonNode replacement = value == null ? null : toJsonNode(value, context);
             return JsonRewriter.apply(body, (in, out) -> copy(in, out, 0, replacement));
         }

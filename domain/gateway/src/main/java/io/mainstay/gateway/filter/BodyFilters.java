@@ -1,5 +1,6 @@
 package io.mainstay.gateway.filter;
 
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
@@ -55,10 +56,10 @@ final class BodyFilters {
                                 + " bytes",
                         context.routeId());
             }
-            byte[] edited = edit.apply(context, bytes);
+            byte[] edited = edit.apply(context, context.request().fields(), bytes);
             if (edited == null) {
                 return DirectResponse.error(
-                        400, "bad-body", "The request body is not valid JSON", context.routeId());
+                        400, "bad-body", "The request body does not match its Content-Type: invalid JSON, or text in another charset", context.routeId());
             }
             context.body().replace(edited);
             return null;
@@ -73,8 +74,8 @@ final class BodyFilters {
         }
 
         @Override
-        public byte @Nullable [] transform(FilterContext context, byte[] body) {
-            return edit.apply(context, body);
+        public byte @Nullable [] transform(FilterContext context, HeaderFields headers, byte[] body) {
+            return edit.apply(context, headers, body);
         }
     }
 }

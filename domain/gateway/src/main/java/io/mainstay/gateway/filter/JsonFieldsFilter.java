@@ -1,5 +1,6 @@
 package io.mainstay.gateway.filter;
 
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
@@ -42,7 +43,7 @@ public record JsonFieldsFilter(List<String> names, boolean recursive)
     }
 
     @Override
-    public byte @Nullable [] transform(FilterContext context, byte[] body) {
+    public byte @Nullable [] transform(FilterContext context, HeaderFields headers, byte[] body) {
         return JsonRewriter.apply(body, this::copyWithout);
     }
 

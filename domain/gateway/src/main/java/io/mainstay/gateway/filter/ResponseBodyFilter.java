@@ -29,5 +29,5 @@ public interface ResponseBodyFilter extends RouteFilter {
 
     /// Returns the body for the client, or `null` if the body does not match its declared content
     /// type.
-    byte @Nullable [] transform(FilterContext context, byte[] body);
+    byte @Nullable [] transform(FilterContext context, HeaderFields headers, byte[] body);
 }

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.match;
 
+import io.mainstay.common.outbound.IpNetwork;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
@@ -70,7 +71,7 @@ public final class PredicateFactory {
             case "Path" -> path(clause);
             case "Query" -> query(clause);
             case "RemoteAddr" -> {
-                List<AddressRange> ranges = ranges(ClauseArguments.list(clause));
+                List<IpNetwork> ranges = ranges(ClauseArguments.list(clause));
                 yield request -> isIn(ranges, request.client().getAddress());
             }
             case "XForwardedRemoteAddr" -> forwarded(clause);
@@ -228,15 +229,19 @@ public final class PredicateFactory {
                 request.parameters().values(name).stream().anyMatch(pattern.asMatchPredicate());
     }
 
-    private static List<AddressRange> ranges(List<String> texts) throws BadClauseException {
-        List<AddressRange> ranges = new ArrayList<>();
+    private static List<IpNetwork> ranges(List<String> texts) throws BadClauseException {
+        List<IpNetwork> ranges = new ArrayList<>();
         for (String text : texts) {
-            ranges.add(AddressRange.of(text));
+            try {
+                ranges.add(IpNetwork.parse(text));
+            } catch (IllegalArgumentException invalid) {
+                throw new BadClauseException(String.valueOf(invalid.getMessage()));
+            }
         }
         return List.copyOf(ranges);
     }
 
-    private static boolean isIn(List<AddressRange> ranges, InetAddress address) {
+    private static boolean isIn(List<IpNetwork> ranges, InetAddress address) {
         return ranges.stream().anyMatch(range -> range.contains(address));
     }
 
@@ -251,7 +256,7 @@ public final class PredicateFactory {
                 texts.add(arg.getValue());
             }
         }
-        List<AddressRange> ranges = ranges(texts);
+        List<IpNetwork> ranges = ranges(texts);
         int index = Math.toIntExact(trusted);
         return request -> {
             InetAddress client = client(request, index);
@@ -278,6 +283,6 @@ public final class PredicateFactory {
         if (hop.startsWith("[") && hop.endsWith("]")) {
             hop = hop.substring(1, hop.length() - 1);
         }
-        return AddressRange.parseLiteral(hop).length == 0 ? null : InetAddress.ofLiteral(hop);
+        return IpNetwork.literal(hop);
     }
 }

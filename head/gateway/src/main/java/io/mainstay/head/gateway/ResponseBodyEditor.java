@@ -63,9 +63,9 @@ final class ResponseBodyEditor {
         }
         response.fields().remove("content-encoding");
         for (ResponseBodyFilter change : changes) {
-            bytes = change.transform(call, bytes);
+            bytes = change.transform(call, response.fields(), bytes);
             if (bytes == null) {
-                throw new UnreadableBodyException("sent a body that is not valid JSON");
+                throw new UnreadableBodyException("sent a body that does not match its Content-Type");
             }
         }
         return bytes;

@@ -233,7 +233,7 @@ class BodyFiltersTest {
     @Test
     void neitherARangeNorAnInvalidByteSkipsARewrite() throws Exception {
         byte[] body = "é secret".getBytes(StandardCharsets.ISO_8859_1);
-        try (ScriptedService service = fixed("200 OK", "Content-Type: text/plain", body)) {
+        try (ScriptedService service = fixed("200 OK", "Content-Type: text/plain; charset=ISO-8859-1", body)) {
             gateway.route("all", service.url(), "RewriteResponseBody=secret, x");
 
             assertThat(send("GET", "/", "", "Range", "bytes=0-3", "If-Range", "\"1\"").body())
@@ -241,6 +241,10 @@ class BodyFiltersTest {
             assertThat(service.heads().getLast()).doesNotContainIgnoringCase("range");
             send("GET", "/", "", "Range", "items=0-9");
             assertThat(service.heads().getLast()).contains("items=0-9");
+        }
+        try (ScriptedService service = fixed("200 OK", "Content-Type: text/plain", body)) {
+            gateway.route("all", service.url(), "RewriteResponseBody=secret, x");
+            assertThat(send("GET", "/", "").statusCode()).isEqualTo(502);
         }
     }
 

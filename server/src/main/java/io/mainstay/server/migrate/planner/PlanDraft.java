@@ -164,7 +164,7 @@ final class PlanDraft {
 
     void addDocument(DocumentKey key, Path file) {
         addDocument(
-                new PlannedDocument(key, DocumentMetadata.NONE, files.text(file)),
+                new PlannedDocument(key, DocumentMetadata.NONE, files.document(file)),
                 files.name(ProjectFiles.directoryOf(file)));
     }
 
@@ -178,7 +178,7 @@ final class PlanDraft {
             application.add(
                     key.toString(),
                     FileTextDecoder.decode(
-                            document.content().getBytes(StandardCharsets.UTF_8), false),
+                            document.content().getBytes(StandardCharsets.UTF_8)),
                     isProperties);
         } catch (PropertyFileException e) {
             application.addUnreadSource(key.toString());

@@ -1,5 +1,7 @@
 package io.mainstay.server.migrate.project;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import com.alibaba.druid.sql.ast.SQLExpr;
 import com.alibaba.druid.sql.ast.SQLStatement;
 import com.alibaba.druid.sql.ast.expr.SQLBinaryOpExpr;
@@ -83,7 +85,8 @@ public final class NacosDump {
     /// Returns `null` if the file inserts no documents.
     public static @Nullable NacosDump read(ProjectFiles files, Path file) {
         byte[] bytes = files.bytes(file, MAX_BYTES);
-        String text = files.decode(file, bytes, true);
+        // The dumps of other databases may have any encoding, and are only searched.
+        String text = files.decode(file, bytes, ISO_8859_1);
         if (OTHER_DIALECT.matcher(text).find()) {
             throw files.invalid(
                     file,
@@ -94,7 +97,7 @@ public final class NacosDump {
             return null;
         }
         NacosDump dump = new NacosDump(files, file);
-        dump.sql = files.decode(file, bytes, false) + "\n";
+        dump.sql = files.decode(file, bytes, UTF_8) + "\n";
         try {
             dump.readStatements();
         } catch (ParserException

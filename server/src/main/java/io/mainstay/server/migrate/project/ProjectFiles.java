@@ -1,5 +1,8 @@
 package io.mainstay.server.migrate.project;
 
+import java.nio.charset.Charset;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.QuantityFormatter;
@@ -180,17 +183,21 @@ public final class ProjectFiles {
         }
     }
 
-    /// Returns the content without a byte order mark, and with `\n` between the lines.
+    /// Returns the content without a byte order mark, and with `\n` between the lines. Properties are
+    /// ISO 8859-1, as Spring Boot reads them. So are sources, which are searched only for ASCII names.
     public String text(Path file) {
-        return decode(
-                file,
-                bytes(file, MAX_TEXT_BYTES),
-                lowerName(file).matches(".*\\.(properties|java|kts?|groovy|scala|gradle|xml)"));
+        boolean isLatin1 = lowerName(file).matches(".*\\.(properties|java|kts?|groovy|scala|gradle|xml)");
+        return decode(file, bytes(file, MAX_TEXT_BYTES), isLatin1 ? ISO_8859_1 : UTF_8);
     }
 
-    String decode(Path file, byte[] bytes, boolean latin1Fallback) {
+    /// Like [#text], for a file that becomes a document. Those are UTF-8 in every format.
+    public String document(Path file) {
+        return decode(file, bytes(file, MAX_TEXT_BYTES), UTF_8);
+    }
+
+    String decode(Path file, byte[] bytes, Charset declared) {
         try {
-            return FileTextDecoder.decode(bytes, latin1Fallback);
+            return FileTextDecoder.decode(bytes, declared);
         } catch (PropertyFileException e) {
             throw invalid(file, e);
         }

@@ -53,8 +53,7 @@ final class ApolloAccessKeys {
                         + (query == null || query.isEmpty() ? "" : "?" + query);
         byte[] presented = call.header("Authorization").getBytes(UTF_8);
         return secrets.content()
-                .text()
-                .replace("\uFEFF", "")
+                .textWithoutMark()
                 .lines()
                 .map(String::strip)
                 .filter(secret -> secret.length() >= MIN_SECRET_CHARS && !secret.startsWith("#"))

@@ -246,8 +246,7 @@ final class ApolloCalls {
     }
 
     private static String text(Document document) {
-        String text = document.content().text();
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return document.content().textWithoutMark();
     }
 
     /// Keeps the order of the file, which clients use with `apollo.property.order.enable`.

@@ -1,5 +1,6 @@
 package io.mainstay.head.config.spring;
 
+import io.mainstay.platform.TextDecoder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.configuration.properties.PropertyEntry;
@@ -65,10 +66,7 @@ final class CipherDecryptor {
     /// Reads an RSA key in PEM, or else a symmetric secret.
     static CipherDecryptor read(Path file) throws IOException {
         try {
-            String text =
-                    new String(new OperatorFile(file).read(MAX_FILE_BYTES), UTF_8)
-                            .replace("\uFEFF", "")
-                            .strip();
+            String text = TextDecoder.decode(new OperatorFile(file).read(MAX_FILE_BYTES)).strip();
             Matcher pem = PEM.matcher(text);
             if (pem.find()) {
                 byte[] encoded = Base64.getMimeDecoder().decode(pem.group(2));
@@ -80,7 +78,7 @@ final class CipherDecryptor {
                                                         ? encoded
                                                         : toPkcs8(encoded))));
             }
-            if (text.isEmpty() || text.contains("-----BEGIN") || text.contains("\uFFFD")) {
+            if (text.isEmpty() || text.contains("-----BEGIN")) {
                 throw new IOException(
                         "expected a secret in UTF-8, or an unencrypted RSA private key in PEM");
             }

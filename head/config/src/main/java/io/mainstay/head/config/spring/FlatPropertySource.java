@@ -29,7 +29,7 @@ record FlatPropertySource(String name, Map<String, PropertyEntry> entries) {
         budget.charge(content.size());
         List<List<PropertyEntry>> sections;
         try {
-            String text = FileTextDecoder.decode(content.bytes(), false);
+            String text = FileTextDecoder.decode(content.bytes());
             sections =
                     name.endsWith(".properties")
                             ? PropertiesParser.read(text, ExpansionBudget.PER_DOCUMENT)

@@ -1,6 +1,6 @@
 package io.mainstay.head.gateway.upstream;
 
-import io.mainstay.gateway.match.AddressRange;
+import io.mainstay.common.outbound.IpNetwork;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 
@@ -38,17 +38,13 @@ final class DnsCache {
             return cached.addresses;
         }
         String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        byte[] literal = AddressRange.parseLiteral(bare);
+        InetAddress literal = IpNetwork.literal(bare);
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         if (entries.size() > MAX_ENTRIES) {
             entries.clear();
         }
-        if (literal.length > 0) {
-            try {
-                result.complete(List.of(InetAddress.getByAddress(literal)));
-            } catch (UnknownHostException impossible) {
-                result.completeExceptionally(impossible);
-            }
+        if (literal != null) {
+            result.complete(List.of(literal));
             entries.put(host, new CacheEntry(result, now + TTL_NANOS));
             return result;
         }

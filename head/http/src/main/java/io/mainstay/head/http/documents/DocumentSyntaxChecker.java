@@ -71,7 +71,7 @@ final class DocumentSyntaxChecker {
 
     /// Returns the first error, or `null`.
     static @Nullable SyntaxProblemJson check(DocumentDraft draft) {
-        String text = draft.content().text().replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
+        String text = draft.content().textWithoutMark().replaceAll("\r\n?", "\n");
         String syntax = syntaxOf(draft);
         if (!syntax.isEmpty() && text.indexOf(0) >= 0) {
             return new SyntaxProblemJson(

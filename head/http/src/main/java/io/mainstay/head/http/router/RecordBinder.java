@@ -36,7 +36,7 @@ public final class RecordBinder<V extends Record> {
     private final Constructor<V> constructor;
 
     /// Fails a check if a component has another type.
-    RecordBinder(Class<V> type) {
+    private RecordBinder(Class<V> type) {
         components = type.getRecordComponents();
         parsers = Arrays.stream(components).map(RecordBinder::parserOf).toList();
         try {
@@ -54,7 +54,7 @@ public final class RecordBinder<V extends Record> {
     /// Binds a body with the cached binder of its type.
     public static <V extends Record> V bind(Class<V> type, JsonRequestBody body)
             throws BadRequestException {
-        return type.cast(BINDERS.get(type).create(body, null));
+        return type.cast(BINDERS.get(type).create(body));
     }
 
     private static FieldParser parserOf(RecordComponent component) {
@@ -117,21 +117,10 @@ public final class RecordBinder<V extends Record> {
         return value == body.longValue(name, min, max, 1) ? Long.valueOf(value) : null;
     }
 
-    /// @param name the value of the component `name`; the body may repeat it
-    V bind(JsonRequestBody body, String name) throws BadRequestException {
-        if (!body.string("name", name).equals(name)) {
-            throw new BadRequestException(
-                    "name", "name differs from the name in the path", "'" + name + "'");
-        }
-        return create(body, name);
-    }
-
-    private V create(JsonRequestBody body, @Nullable String name) throws BadRequestException {
+    private V create(JsonRequestBody body) throws BadRequestException {
         @Nullable Object[] values = new Object[components.length];
         for (int i = 0; i < values.length; i++) {
-            String field = components[i].getName();
-            values[i] =
-                    name != null && field.equals("name") ? name : parsers.get(i).parse(body, field);
+            values[i] = parsers.get(i).parse(body, components[i].getName());
         }
         body.rejectUnknownFields();
         try {

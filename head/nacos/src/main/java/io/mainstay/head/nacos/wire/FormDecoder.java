@@ -21,22 +21,21 @@ import java.util.regex.Pattern;
 /// Collects the parameters of a request's query and form. The first value of a repeated name wins,
 /// except for lists.
 ///
-/// As in Nacos, input is UTF-8 if it plausibly can be. Nacos replaces other bytes, which
-/// corrupts a document. Here they are decoded by the declared charset, or rejected when they are read.
+/// Values are UTF-8 unless the parameter `encoding` names another charset. Nacos replaces invalid
+/// bytes, which corrupts a document. Here they are rejected when they are read.
 public final class FormDecoder {
     private static final int MAX_PARAMETERS = 256;
     private static final int MAX_PART_HEADER_CHARS = 4096;
     private static final Pattern BOUNDARY = Pattern.compile("(?i)boundary=\"?([^\";]{1,200})");
     private static final Pattern PART_NAME = Pattern.compile("(?i);\\s?name=\"?([^\";\\r]*)");
 
-    private static final Pattern CHARSET = Pattern.compile("(?i)charset=\"?([\\w.:-]{1,40})");
     private static final Set<String> LISTS = Set.of("ids", "types", "config_tags", "configTags");
 
     private static final NacosFields.Malformed WRONG_ESCAPE =
             new NacosFields.Malformed("it has an invalid % escape; URL-encode it");
     private static final NacosFields.Malformed WRONG_CHARSET =
             new NacosFields.Malformed(
-                    "it is not valid UTF-8; convert it, or name its charset in Content-Type, such as charset=GBK");
+                    "it is not valid UTF-8; convert it, or name its charset in a parameter, such as encoding=GBK");
 
     /// @param value `null` if it has an invalid escape
     private record Parameter(String name, @Nullable ByteBuffer value) {
@@ -87,36 +86,15 @@ public final class FormDecoder {
         addAll(found);
     }
 
-    /// Uses one charset for all, because a short value in GBK can also be valid UTF-8.
     private void addAll(List<Parameter> found) {
-        List<Object> values = found.stream().map(parameter -> parameter.decode(UTF_8)).toList();
-        Charset declared = declaredCharset(found);
-        if (!declared.equals(UTF_8)) {
-            List<Object> asDeclared =
-                    found.stream().map(parameter -> parameter.decode(declared)).toList();
-            if (values.contains(WRONG_CHARSET)
-                    || (!asDeclared.contains(WRONG_CHARSET)
-                            && isAccidentalUtf8(values, declared))) {
-                values = asDeclared;
-            }
-        }
-        for (int i = 0; i < found.size(); i++) {
-            String name = found.get(i).name();
+        Charset charset = declaredCharset(found);
+        for (Parameter parameter : found) {
+            String name = parameter.name();
             parameters.merge(
                     name,
-                    values.get(i),
+                    parameter.decode(charset),
                     (first, next) -> LISTS.contains(name) ? join(first, next) : first);
         }
-    }
-
-    /// Characters of a double-byte charset can form two-byte sequences of UTF-8, which then stand for
-    /// characters that the charset lacks. Mislabelled UTF-8 has longer sequences for East Asian text.
-    private static boolean isAccidentalUtf8(List<Object> values, Charset declared) {
-        String text = values.toString();
-        return declared.canEncode()
-                && declared.newEncoder().maxBytesPerChar() > 1
-                && text.chars().allMatch(each -> each < 0x800)
-                && !declared.newEncoder().canEncode(text);
     }
 
     private static Object join(Object first, Object next) {
@@ -126,12 +104,9 @@ public final class FormDecoder {
         return next instanceof String item ? first + "," + item : next;
     }
 
+    /// As in Nacos, the charset of `Content-Type` does not count: early Go clients label UTF-8 as GBK.
     private Charset declaredCharset(List<Parameter> found) {
-        Matcher header = CHARSET.matcher(contentType);
-        String name =
-                header.find()
-                        ? header.group(1)
-                        : found.stream()
+        String name = found.stream()
                                 .filter(parameter -> parameter.name().equals("encoding"))
                                 .map(parameter -> parameter.decode(UTF_8).toString())
                                 .findFirst()

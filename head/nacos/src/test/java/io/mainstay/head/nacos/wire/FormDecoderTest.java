@@ -1,5 +1,6 @@
 package io.mainstay.head.nacos.wire;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,12 +9,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.charset.Charset;
 
 class FormDecoderTest {
-    /// The first text in GBK is also valid UTF-8. The last form is mislabelled UTF-8.
+    /// The first text in GBK is also valid UTF-8. The last form is that of early Go clients.
     @ParameterizedTest
-    @CsvSource({"状态, GBK", "中文, GBK", "中文, UTF-8"})
-    void formThatDeclaresGbkKeepsItsText(String text, Charset actual) {
+    @CsvSource({"状态, GBK, &encoding=GBK", "中文, GBK, &encoding=GBK", "中文, UTF-8, ''"})
+    void formKeepsItsText(String text, Charset actual, String parameter) {
+        assertThat(content("content=" + text + parameter, actual)).isEqualTo(text);
+    }
+
+    @Test
+    void invalidBytesAreNotReplaced() {
+        assertThat(content("content=中文", Charset.forName("GBK"))).isNull();
+    }
+
+    private static String content(String form, Charset actual) {
         FormDecoder decoder = new FormDecoder("application/x-www-form-urlencoded; charset=GBK");
-        decoder.decode(("content=" + text).getBytes(actual));
-        assertThat(decoder.find("content")).isEqualTo(text);
+        decoder.decode(form.getBytes(actual));
+        return decoder.find("content");
     }
 }
