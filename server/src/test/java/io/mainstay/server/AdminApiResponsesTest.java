@@ -258,9 +258,7 @@ class AdminApiResponsesTest {
         JsonNode whole = get(path);
         List<String> all = items(whole);
         assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");
-        assertThat(all)
-                .hasSizeGreaterThanOrEqualTo(
-                        EMPTY.contains(template) ? 0 : NAMES.size());
+        assertThat(all).hasSizeGreaterThanOrEqualTo(EMPTY.contains(template) ? 0 : NAMES.size());
 
         int pages = Math.max(1, (all.size() + 1) / 2);
         List<String> paged = new ArrayList<>();

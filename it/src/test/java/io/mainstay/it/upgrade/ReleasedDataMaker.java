@@ -42,7 +42,7 @@ class ReleasedDataMaker {
     private static final Path TARGET = Path.of("src/test/resources" + RELEASE.resource(""));
 
     /// Longer than the interval in which a raft group with new entries takes a snapshot.
-    private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(33);
+    static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(33);
 
     @TempDir Path home;
 

@@ -2,7 +2,6 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
@@ -95,10 +94,6 @@ final class CaRotation {
             if (current == null) {
                 throw new IOException(
                         "The cluster has no CA yet: it is created with the first invitation.");
-            }
-            if (members.commonLevel() < FormatLevel.AUTHORITIES) {
-                throw new IOException(
-                        "A node runs an earlier release that does not support CA rotation: upgrade all nodes first.");
             }
             awaitAllNodes(
                     response -> true, "does not respond: start it, or remove it from the cluster");

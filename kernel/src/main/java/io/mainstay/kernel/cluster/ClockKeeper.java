@@ -2,7 +2,6 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.peer.CallKind;
-import io.mainstay.kernel.peer.PeerCallException;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.timer.ClusterTime;
 import io.mainstay.kernel.timer.RetentionClock;
@@ -10,7 +9,6 @@ import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,18 +156,8 @@ public final class ClockKeeper implements AutoCloseable {
                             if (failure == null) {
                                 time.onSample(node, sentAt, response.getLong(), response.getLong());
                                 time.adoptRewound(response.getLong());
-                            } else if (isRejection(failure) && !time.allowsSteps()) {
-                                // A node of 0.3.0 has no say.
-                                time.onSample(
-                                        node, sentAt, time.machineMs(), RetentionClock.UNKNOWN);
                             }
                         });
-    }
-
-    private static boolean isRejection(@Nullable Throwable failure) {
-        return failure instanceof PeerCallException call
-                ? call.reason() == PeerCallException.Reason.REJECTED
-                : failure != null && isRejection(failure.getCause());
     }
 
     private void logGap(RetentionClock.State state) {

@@ -27,14 +27,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -65,11 +63,13 @@ public final class ClusterManager implements AutoCloseable {
     private final NodeKeyManager keys;
     private final CaManager caManager;
     private final MemoryTree memory;
-    private volatile IntSupplier formatLevel = () -> FormatLevel.FIRST;
     private volatile String zone = "";
     private volatile NodeRoles roles = NodeRoles.ALL;
     private volatile LeaderFitness fitness = LeaderFitness.ALL;
-    private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
+    private volatile Supplier<DataGroups> intent =
+            () -> {
+                throw new Check.InvariantViolation("no placement is set");
+            };
     private Supplier<Set<Integer>> dead = Set::of;
     private volatile PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
@@ -249,11 +249,6 @@ public final class ClusterManager implements AutoCloseable {
         roles = configured;
     }
 
-    /// Sets the source of the cluster's format level. Call before [#onStarted].
-    public void setFormatLevel(IntSupplier source) {
-        formatLevel = source;
-    }
-
     /// Returns the link to pass to [RaftGroups#open].
     public TcpPeerLink link() {
         return link;
@@ -311,9 +306,8 @@ public final class ClusterManager implements AutoCloseable {
         fitness = byNode;
     }
 
-    /// Sets the source of the intended placement, which is empty below format level 5. Call before
-    /// [#onStarted].
-    public synchronized void setPlacementIntent(Supplier<Optional<DataGroups>> source) {
+    /// Sets the source of the intended placement. Call before [#onStarted].
+    public synchronized void setPlacementIntent(Supplier<DataGroups> source) {
         intent = source;
     }
 
@@ -326,13 +320,6 @@ public final class ClusterManager implements AutoCloseable {
     public String name() {
         int self = Check.present(groups, "raft groups are not open").nodeId();
         return name.isEmpty() ? members().defaultNameOf(self) : name;
-    }
-
-    /// Whether this node is among the first `max` of the [VoterPlan#dataNodeCandidates].
-    public boolean isAmongFirstDataNodes(int max) {
-        int self = Check.present(groups, "raft groups are not open").nodeId();
-        int rank = VoterPlan.dataNodeCandidates(machine.members().byNode().values()).indexOf(self);
-        return machine.members().byNode().isEmpty() || rank >= 0 && rank < max;
     }
 
     /// Whether a node is reachable, as far as this node knows.
@@ -410,7 +397,7 @@ public final class ClusterManager implements AutoCloseable {
     public synchronized void onStarted(Map<String, String> listeners) {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
         clients = new TreeMap<>(listeners);
-        commands = new MemberCommandSubmitter(opened.meta(), machine, formatLevel);
+        commands = new MemberCommandSubmitter(opened.meta(), machine);
         machine.addListener(this::onMembersChanged);
         onMembersChanged();
         SeedNodes seeds = seedNodes;
@@ -451,17 +438,14 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Whether `meta` has this node's roles, as far as the format level allows. A join does not carry them.
+    /// Whether `meta` has this node's roles. A join does not carry them.
     public boolean areRolesPublished(int self) {
         return !(machine.members().byNode().get(self) instanceof ClusterMember known)
                 || known.roles().equals(withHeapAndRoles(known).roles());
     }
 
-    /// Earlier releases would take them for listeners.
     private ClusterMember withHeapAndRoles(ClusterMember member) {
-        return formatLevel.getAsInt() >= FormatLevel.V0_4
-                ? member.withHeapBytes(memory.heapBytes()).withRoles(roles)
-                : member;
+        return member.withHeapBytes(memory.heapBytes()).withRoles(roles);
     }
 
     /// Lets nodes that know the shared secret join. Retried every second until it succeeds.
@@ -630,10 +614,9 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Removes a node from the cluster, see [MemberCommand.LeaveIfRedundant].
     public CompletableFuture<ClusterMember> remove(int node, boolean mayLoseData) {
-        boolean onlyIfRedundant = !mayLoseData && intent.get().isPresent();
         return isStarting()
                 ? rejectWhileStarting()
-                : requireSuccess(commands().submit(MemberCommand.leave(node, onlyIfRedundant)));
+                : requireSuccess(commands().submit(MemberCommand.leave(node, !mayLoseData)));
     }
 
     /// Drains or undrains a node. A drained node leads no raft group that another node can take

@@ -87,11 +87,6 @@ public record ClusterMembers(
         return addresses;
     }
 
-    /// The lowest format level that all members read.
-    public int commonLevel() {
-        return byNode.values().stream().mapToInt(ClusterMember::level).min().orElse(0);
-    }
-
     /// Returns the smallest heap that a node other than `self` has reported, even if it is down now;
     /// `Long.MAX_VALUE` if there is none.
     long smallestPeerHeapBytes(int self) {

@@ -2,7 +2,6 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Clock;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -38,7 +36,7 @@ final class JoinHandler {
 
     private final RaftGroups groups;
     private final MembersMachine machine;
-    private final Supplier<Optional<DataGroups>> intent;
+    private final Supplier<DataGroups> intent;
     private final MemberCommandSubmitter commands;
     private final MemoryTree memory;
     private final Clock clock;
@@ -50,7 +48,7 @@ final class JoinHandler {
     JoinHandler(
             RaftGroups groups,
             MembersMachine machine,
-            Supplier<Optional<DataGroups>> intent,
+            Supplier<DataGroups> intent,
             MemberCommandSubmitter commands,
             MemoryTree memory,
             Clock clock,
@@ -161,12 +159,10 @@ final class JoinHandler {
     /// Removes a member, or marks it as leaving if data would be lost with it: its volume may only
     /// have failed to mount.
     private CompletableFuture<MemberOutcome> retire(ClusterMember member) {
-        boolean isPlaced = intent.get().isPresent();
-        return commands.submit(MemberCommand.leave(member.node(), isPlaced))
+        return commands.submit(MemberCommand.leave(member.node(), true))
                 .thenCompose(
                         outcome -> {
-                            if (!isPlaced
-                                    || member.isLeaving()
+                            if (member.isLeaving()
                                     || !(outcome
                                             instanceof MemberOutcome.Rejected(String reason))) {
                                 return CompletableFuture.completedFuture(outcome);
@@ -187,33 +183,11 @@ final class JoinHandler {
     /// Returns how many data groups the new node starts with. The second and the third node copy the
     /// initial groups at once; later nodes get their replicas from the controller.
     private int dataGroupsToHost(ClusterMembers members, ClusterMember joined) {
-        DataGroups placed = intent.get().orElse(null);
-        if (placed != null) {
-            boolean isAmongFirst =
-                    members.byNode().headMap(joined.node()).size() < VoterPlan.REPLICAS;
-            return isAmongFirst && placed.hostsOf(GroupKind.DATA.id(1)).size() < VoterPlan.REPLICAS
-                    ? placed.initialCount()
-                    : 0;
-        }
-        List<RaftGroup> queues = groups.hosted(GroupKind.DATA);
-        // Nodes that joined earlier count even if they are not voters yet.
-        int rank = VoterPlan.dataNodeCandidates(members.byNode().values()).indexOf(joined.node());
-        if (queues.isEmpty() || rank >= VoterPlan.REPLICAS) {
-            return 0;
-        }
-        List<Integer> staying = VoterPlan.remainingNodes(members.byNode().values());
-        // Use the max over all groups, since a voter change that a new leader has not seen is
-        // redone.
-        long replicas =
-                queues.stream()
-                        .mapToLong(
-                                group ->
-                                        group.status().voters().stream()
-                                                .filter(staying::contains)
-                                                .count())
-                        .max()
-                        .orElse(0);
-        return replicas < VoterPlan.REPLICAS ? queues.size() : 0;
+        DataGroups placed = intent.get();
+        boolean isAmongFirst = members.byNode().headMap(joined.node()).size() < VoterPlan.REPLICAS;
+        return isAmongFirst && placed.hostsOf(GroupKind.DATA.id(1)).size() < VoterPlan.REPLICAS
+                ? placed.initialCount()
+                : 0;
     }
 
     private CompletionStage<ByteBuffer> buildResponse(ClusterMember joined) {

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 
 /// Proposes [MemberCommand]s to the `meta` raft group.
@@ -27,11 +25,9 @@ final class MemberCommandSubmitter {
 
     private final CommandWriter<MemberOutcome> writer;
     private final MembersMachine machine;
-    private final IntSupplier formatLevel;
 
-    MemberCommandSubmitter(RaftGroup meta, MembersMachine machine, IntSupplier formatLevel) {
+    MemberCommandSubmitter(RaftGroup meta, MembersMachine machine) {
         this.machine = machine;
-        this.formatLevel = formatLevel;
         this.writer = new CommandWriter<>(meta, MachineId.MEMBERS, MAX_PENDING_BYTES);
     }
 
@@ -58,9 +54,6 @@ final class MemberCommandSubmitter {
                     new MemberOutcome.Rejected("There is no node " + node + "."));
         }
         ClusterMember changed = change.apply(known);
-        if (formatLevel.getAsInt() < FormatLevel.V0_4) {
-            return submit(new MemberCommand.Started(changed));
-        }
         return submit(new MemberCommand.UpdateIf(known, changed))
                 .thenCompose(
                         outcome ->

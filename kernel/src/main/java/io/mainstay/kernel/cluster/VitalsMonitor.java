@@ -1,6 +1,5 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.peer.CallKind;
@@ -28,8 +27,7 @@ import java.util.function.Supplier;
 ///
 /// It also stretches the raft timeouts while this node is overloaded, see [TimeoutScaler].
 ///
-/// This state is not in any log, because a node with a full disk must be able to report it. A 0.2.0
-/// node rejects the poll and counts as healthy.
+/// This state is not in any log, because a node with a full disk must be able to report it.
 ///
 /// [#tick] is called by one thread; the other methods are thread-safe.
 public final class VitalsMonitor implements LeaderFitness {
@@ -197,9 +195,7 @@ public final class VitalsMonitor implements LeaderFitness {
 
     @Override
     public boolean hasStarted(ClusterMember member) {
-        return member.node() == self
-                || peers.containsKey(member.node())
-                || member.level() < FormatLevel.V0_3;
+        return member.node() == self || peers.containsKey(member.node());
     }
 
     @Override

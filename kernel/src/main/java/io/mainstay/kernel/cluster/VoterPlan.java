@@ -16,7 +16,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /// Computes which nodes vote in a raft group and which one leads it. Each node applies the plan to
-/// the groups that it leads; from format level 5 on, the placement controller decides for data groups.
+/// the groups that it leads. The placement controller decides for data groups.
 ///
 /// | nodes | voters | tolerated failures |
 /// |---|---|---|
@@ -42,20 +42,6 @@ public final class VoterPlan {
     public static int voterCount(Collection<ClusterMember> members) {
         return voterCount(
                 enoughNodesRemain(members) ? remainingNodes(members).size() : members.size());
-    }
-
-    /// Returns the members as a data group sees them. A node that should host no replicas counts as
-    /// leaving, once enough other nodes host them.
-    static List<ClusterMember> forDataGroups(Collection<ClusterMember> members) {
-        return members.stream()
-                .map(
-                        member ->
-                                member.replicaPreference()
-                                                        == ClusterMember.ReplicaPreference.ELSEWHERE
-                                                && !member.isLeaving()
-                                        ? member.withLeaving(REPLICAS, false)
-                                        : member)
-                .toList();
     }
 
     /// Returns the members as `meta`, a services group or the keyspace sees them. Nodes without its role
@@ -93,17 +79,14 @@ public final class VoterPlan {
                 .toList();
     }
 
-    /// Returns the nodes that host data replicas or may get them, in order of preference:
-    /// explicitly wanted nodes first, then by id.
+    /// Returns the nodes that host data replicas or may get them.
     public static List<Integer> dataNodeCandidates(Collection<ClusterMember> members) {
-        return forDataGroups(members).stream()
-                .filter(member -> !member.isLeaving())
-                .sorted(
-                        Comparator.comparing(
-                                        (ClusterMember member) ->
-                                                member.replicaPreference()
-                                                        != ClusterMember.ReplicaPreference.WANTED)
-                                .thenComparing(ClusterMember::node))
+        return members.stream()
+                .filter(
+                        member ->
+                                !member.isLeaving()
+                                        && member.replicaPreference()
+                                                != ClusterMember.ReplicaPreference.ELSEWHERE)
                 .map(ClusterMember::node)
                 .toList();
     }
@@ -116,15 +99,6 @@ public final class VoterPlan {
     /// @param voters the group's current voters
     public static @Nullable Change nextChange(
             Collection<ClusterMember> members, Set<Integer> reachable, List<Integer> voters) {
-        return nextChange(members, reachable, voters, Integer.MAX_VALUE);
-    }
-
-    /// Returns the next change for a group with at most `maxVoters` voters.
-    static @Nullable Change nextChange(
-            Collection<ClusterMember> members,
-            Set<Integer> reachable,
-            List<Integer> voters,
-            int maxVoters) {
         List<Integer> ids = members.stream().map(ClusterMember::node).sorted().toList();
         for (int voter : voters) {
             if (!ids.contains(voter) && voters.size() > 1) {
@@ -132,7 +106,7 @@ public final class VoterPlan {
             }
         }
         List<Integer> remaining = remainingNodes(members);
-        int targetVoters = Math.min(maxVoters, voterCount(members));
+        int targetVoters = voterCount(members);
         Zones zones = new Zones(members, voters);
         List<Integer> candidates =
                 remaining.stream()

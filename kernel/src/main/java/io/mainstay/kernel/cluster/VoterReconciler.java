@@ -19,12 +19,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /// Reconciles the voters and leaders of the raft groups that this node leads with the [VoterPlan],
-/// one change at a time. Of a data group with an intended placement it moves only the leadership.
+/// one change at a time. Of a data group it moves only the leadership.
 /// Confined to one thread.
 final class VoterReconciler {
 
@@ -43,7 +42,7 @@ final class VoterReconciler {
     private final MembersMachine members;
     private final TcpPeerLink link;
     private final LeaderFitness fitness;
-    private final Supplier<Optional<DataGroups>> intent;
+    private final Supplier<DataGroups> intent;
     private final Supplier<Set<Integer>> dead;
     private final Clock clock;
 
@@ -71,7 +70,7 @@ final class VoterReconciler {
             MembersMachine members,
             TcpPeerLink link,
             LeaderFitness fitness,
-            Supplier<Optional<DataGroups>> intent,
+            Supplier<DataGroups> intent,
             Supplier<Set<Integer>> dead,
             Clock clock) {
         this.dead = dead;
@@ -120,24 +119,15 @@ final class VoterReconciler {
                     || changing.contains(status.id())) {
                 continue;
             }
-            if (kind.isPlaced() && intent.get().isPresent()) {
+            if (kind.isPlaced()) {
                 transferred =
                         transferred || rebalanceLeader(kind, status, stable, now.byNode().values());
                 continue;
             }
             Collection<ClusterMember> groupMembers =
-                    kind == GroupKind.DATA
-                            ? VoterPlan.forDataGroups(now.byNode().values())
-                            : VoterPlan.forGroup(status.id(), now.byNode().values(), dead.get());
+                    VoterPlan.forGroup(status.id(), now.byNode().values(), dead.get());
             VoterPlan.Change change =
-                    kind == GroupKind.DATA
-                            ? VoterPlan.nextChange(
-                                    groupMembers,
-                                    caughtUpNodes(status.id(), reachable),
-                                    status.voters(),
-                                    VoterPlan.REPLICAS)
-                            : VoterPlan.nextChange(
-                                    groupMembers, reachable, status.voters(), dead.get());
+                    VoterPlan.nextChange(groupMembers, reachable, status.voters(), dead.get());
             boolean removesSelf =
                     change != null && !change.add() && change.node() == groups.nodeId();
             if (removesSelf
@@ -226,8 +216,7 @@ final class VoterReconciler {
             Collection<ClusterMember> members) {
         List<Integer> fit = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
         Set<Integer> ready = kind.isPlaced() ? caughtUpNodes(group.id(), stable) : stable;
-        GroupConstraints constraints =
-                intent.get().map(DataGroups::constraints).orElse(GroupConstraints.NONE);
+        GroupConstraints constraints = intent.get().constraints();
         List<Integer> serving =
                 members.stream()
                         .filter(each -> fit.contains(each.node()) && ready.contains(each.node()))
@@ -262,7 +251,7 @@ final class VoterReconciler {
             // An overloaded node's elections take seconds: an even spread is not worth that.
             return false;
         }
-        DataGroup placed = intent.get().map(all -> all.find(group.id())).orElse(null);
+        DataGroup placed = intent.get().find(group.id());
         if (placed != null
                 && mayLead.contains(groups.nodeId())
                 && (placed.moving() || !mayLead.contains(placed.leader()))) {

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's present knowledge of the cluster, for the [PlacementService]. No method blocks.
 public interface ClusterProbe {
-    /// Whether the cluster's format level allows placing each group by itself.
-    boolean isPlacementEnabled();
 
     ClusterMembers members();
 

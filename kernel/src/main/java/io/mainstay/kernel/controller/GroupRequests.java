@@ -30,10 +30,7 @@ final class GroupRequests {
     /// See [PlacementService#ensureQueueGroups].
     CompletableFuture<Integer> ensureGroups(int requestedFactor, NodePool wanted) {
         DataGroups intent = context.intent();
-        int factor =
-                context.probe.isPlacementEnabled()
-                        ? intent.effectiveQueueFactor(requestedFactor)
-                        : DataGroups.DEFAULT_FACTOR;
+        int factor = intent.effectiveQueueFactor(requestedFactor);
         Key key =
                 new Key(factor, wanted.resolve(NodePool.withDataGroups(context.roles())::contains));
         if (key.equals(new Key(DataGroups.DEFAULT_FACTOR, NodePool.GENERAL))

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Runs this node's part in placing the data groups: the [PlacementController], the
-/// [ReplicaReconciler] and the [MoveExecutor]. It does nothing below format level 5.
+/// [ReplicaReconciler] and the [MoveExecutor].
 ///
 /// Thread-safe. The parts are guarded by this object, and no step blocks.
 public final class PlacementService
@@ -91,9 +91,6 @@ public final class PlacementService
     /// Starts or continues every step that is due.
     public synchronized void tick() {
         context.runCallbacks();
-        if (!context.probe.isPlacementEnabled()) {
-            return;
-        }
         storeSettings();
         observer.observe();
         deadNodes = observer.deadNodes();
@@ -155,10 +152,10 @@ public final class PlacementService
     }
 
     /// Has the controller keep at least `count` [shards][DataGroups#shards] in a pool of the role
-    /// `services` or `keys`. Needs format level 6. The caller repeats this until they exist.
+    /// `services` or `keys`. The caller repeats this until they exist.
     public void requestShards(NodePool pool, int count) {
         if (context.intent().requestedShards().getOrDefault(pool, 0) < count) {
-            var _ = submit(new DataGroupCommand.RequestShards(pool, count));
+            var _ = context.submit(new DataGroupCommand.RequestShards(pool, count));
         }
     }
 
@@ -174,19 +171,19 @@ public final class PlacementService
     /// Whether no group is moving and the planner has nothing to do, as far as this node knows.
     /// Leadership transfers and the deletion of old replicas may still follow.
     public synchronized boolean isBalanced() {
-        return !context.probe.isPlacementEnabled() || controller.isBalanced();
+        return controller.isBalanced();
     }
 
     /// Like [#isBalanced], as if automatic balancing were on.
     public synchronized boolean isEven() {
-        return !context.probe.isPlacementEnabled() || controller.isIdle(true);
+        return controller.isIdle(true);
     }
 
     /// Has the controller balance the replicas once, even if automatic balancing is off.
     ///
     /// @return whether the request is stored
     public CompletableFuture<Boolean> rebalance() {
-        return submit(new DataGroupCommand.SetRebalancing(true));
+        return context.submit(new DataGroupCommand.SetRebalancing(true));
     }
 
     /// Moves a group to these nodes. Automatic balancing may move it again.
@@ -201,13 +198,8 @@ public final class PlacementService
                 group.replicas().size(),
                 replicas);
         int leader = replicas.contains(group.leader()) ? group.leader() : replicas.getLast();
-        return submit(new DataGroupCommand.Assign(group.id(), group.version(), replicas, leader));
-    }
-
-    private CompletableFuture<Boolean> submit(DataGroupCommand command) {
-        return context.probe.isPlacementEnabled()
-                ? context.submit(command)
-                : CompletableFuture.completedFuture(false);
+        return context.submit(
+                new DataGroupCommand.Assign(group.id(), group.version(), replicas, leader));
     }
 
     @Override

@@ -226,10 +226,9 @@ public final class CommandBatcher<R> {
         add(level, bytes, writer, Mode.SUBMIT, null, done);
     }
 
-    /// Max bytes of a command at the cluster's present format level. Callers check sizes that
-    /// clients control against it.
+    /// Max bytes of a command. Callers check sizes that clients control against it.
     public int maxCommandBytes() {
-        return group.acceptsLargeCommands() ? LargeCommands.MAX_BYTES : MAX_SMALL_COMMAND_BYTES;
+        return LargeCommands.MAX_BYTES;
     }
 
     /// Submits a large command whose payload stays in the journal: no replica loads it to apply the

@@ -20,21 +20,24 @@ public final class FormatLevel {
     /// Since 0.2.0.
     public static final int CLUSTERS = 2;
 
-    /// Since 0.2.0. Clusters that were bootstrapped earlier reach it through `mainstay cluster
-    /// finalize`.
+    /// Since 0.2.0.
     public static final int AUTHORITIES = 3;
 
-    /// Since 0.2.0. Older clusters reach it through `mainstay cluster finalize`.
+    /// Since 0.2.0.
     public static final int TOOLS = 4;
 
-    /// Since 0.3.0. Older clusters reach it through `mainstay cluster finalize`.
+    /// Since 0.3.0.
     public static final int V0_3 = 5;
 
-    /// Since 0.4.0. Older clusters reach it through `mainstay cluster finalize`.
+    /// Since 0.4.0.
     public static final int V0_4 = 6;
 
     /// Since 0.5.0. For `@Since` and codecs; other code asks [FeatureGate#isEnabled].
     public static final int V0_5 = 7;
+
+    /// The lowest level at which domains run. A node raises a lower one when it starts, so only
+    /// decoders and state machines know about those.
+    public static final int MINIMUM = V0_4;
 
     /// The highest level that this release reads and writes. Not a compile-time constant, which
     /// would be inlined into other classes: a test simulates the next release by replacing only

@@ -163,17 +163,6 @@ public interface RaftGroup {
         return MemoryTree.ofJvm(0);
     }
 
-    /// Whether the cluster's format level allows [large commands][LargeCommands]. It does not
-    /// during an upgrade from 0.2.0, until `cluster finalize`.
-    default boolean acceptsLargeCommands() {
-        return true;
-    }
-
-    /// Whether the cluster has enabled this [FormatLevel], so that a command of that level is accepted.
-    default boolean acceptsFormatLevel(int level) {
-        return true;
-    }
-
     /// Returns the store for the payloads of applied commands.
     PayloadStore payloads();
 

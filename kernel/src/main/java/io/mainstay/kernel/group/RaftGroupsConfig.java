@@ -83,8 +83,7 @@ public record RaftGroupsConfig(
 
     private static final int SPAN_PER_SNAPSHOT = 4;
 
-    /// Returns the journal bytes that payloads may retain, beyond three times their own size,
-    /// before the oldest are relocated.
+    /// Returns the journal bytes that payloads may retain before the oldest are sealed.
     public long payloadSpanBytes() {
         return SPAN_PER_SNAPSHOT * Math.min(snapshotLogBytes, Long.MAX_VALUE >> 4);
     }

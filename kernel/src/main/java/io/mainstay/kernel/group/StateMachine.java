@@ -86,7 +86,7 @@ public interface StateMachine<C, R> {
         return 0;
     }
 
-    /// Upper bound of the storage overhead of a relocated payload.
+    /// Upper bound of the storage overhead of a payload in a [block][io.mainstay.kernel.group.payload.PayloadBlock].
     int PAYLOAD_OVERHEAD_BYTES = 32;
 
     /// Applies one command.
@@ -147,8 +147,8 @@ public interface StateMachine<C, R> {
     /// Returns the highest snapshot version that this state machine can read.
     int snapshotVersion();
 
-    /// Returns the version that [#snapshot] currently writes: the lowest that can represent the
-    /// state. Nodes of an earlier release can then read it as long as no new feature is used.
+    /// Returns the version that [#snapshot] currently writes: that of the previous release,
+    /// unless the state needs a newer one. That release can then read it until a new feature is used.
     default int writtenVersion() {
         return snapshotVersion();
     }

@@ -215,11 +215,6 @@ public final class RaftGroups implements AutoCloseable {
         return schedulers.segments();
     }
 
-    /// Returns the payload bytes that this process has relocated to free old journal segments.
-    public long relocatedBytes() {
-        return schedulers.all().stream().mapToLong(each -> each.relocator().relocated()).sum();
-    }
-
     /// Pins every file that a restart at this moment would need, until the result is closed. The
     /// journal grows meanwhile. A snapshot that was already in progress may still complete and
     /// replace the previous one. Do not call it on a kernel thread.
@@ -336,11 +331,6 @@ public final class RaftGroups implements AutoCloseable {
     /// @param level the level that all nodes of the cluster can read; queried for each proposal
     public void limitFormatLevel(IntSupplier level) {
         hosted.limitFormatLevel(level);
-    }
-
-    /// Like [#limitFormatLevel], for `meta` alone, until that method is called.
-    public void limitMetaFormatLevel(IntSupplier level) {
-        hosted.get(meta().id()).group().limitFormatLevel(level);
     }
 
     /// Multiplies the election and heartbeat timeouts by `factor`.

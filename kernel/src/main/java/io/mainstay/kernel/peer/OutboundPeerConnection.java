@@ -74,7 +74,7 @@ final class OutboundPeerConnection {
     private boolean failureLogged;
     private int attempts;
 
-    /// For an [extra lane][PeerLane#isExtra], the connection that shows whether the peer supports it.
+    /// For an [extra lane][PeerLane#isExtra], the connection that shows whether the peer is reachable.
     private @Nullable OutboundPeerConnection primary;
 
     private final List<OutboundPeerConnection> extraLanes = new ArrayList<>();
@@ -162,17 +162,17 @@ final class OutboundPeerConnection {
         return true;
     }
 
-    /// Lets a lane connect only while this connection [supports it][#supports]. Call before
+    /// Lets a lane connect only while this connection is established. Call before
     /// either has started.
     void addExtraLane(OutboundPeerConnection extra) {
         extra.primary = this;
         extraLanes.add(extra);
     }
 
-    /// Whether the peer is connected and supports that link version. Callable on any thread.
-    boolean supports(int linkVersion) {
+    /// Whether the peer is connected and runs an earlier release. Callable on any thread.
+    boolean isToOlderPeer() {
         Established current = established;
-        return current != null && current.linkVersion >= linkVersion;
+        return current != null && current.linkVersion < PeerHello.MAX_VERSION;
     }
 
     private void resume() {
@@ -195,7 +195,7 @@ final class OutboundPeerConnection {
     }
 
     private void connect() {
-        suspended = primary != null && !primary.supports(lane.minVersion());
+        suspended = primary != null && primary.reads() == null;
         if (closed || suspended) {
             return;
         }

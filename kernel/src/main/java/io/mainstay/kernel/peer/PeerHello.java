@@ -37,15 +37,10 @@ record PeerHello(
         MessageVersions reads) {
 
     /// The range of link versions that this release supports.
-    static final int MIN_VERSION = 1;
+    static final int MIN_VERSION = 3;
 
-    static final int MAX_VERSION = 3;
-
-    /// The link version that added the [extra lanes][PeerLane#isExtra].
-    static final int EXTRA_LANES_VERSION = 2;
-
-    /// The link version that added shared raft heartbeats and [PeerLane#RAFT_KEYS].
-    static final int SHARED_HEARTBEATS_VERSION = 3;
+    /// Has the same frames as version 3, and tells this release from the previous one.
+    static final int MAX_VERSION = 4;
 
     /// The id of a node that has not joined yet.
     static final int NO_NODE = 0;

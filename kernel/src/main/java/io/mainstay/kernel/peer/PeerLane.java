@@ -88,15 +88,7 @@ record PeerLane(Kind kind, int index) {
         return (byte) (kind.firstCode + index);
     }
 
-    /// Returns the link version that added this lane.
-    int minVersion() {
-        if (kind == Kind.RAFT_KEYS) {
-            return PeerHello.SHARED_HEARTBEATS_VERSION;
-        }
-        return isExtra() ? PeerHello.EXTRA_LANES_VERSION : PeerHello.MIN_VERSION;
-    }
-
-    /// Whether the peer must support [PeerHello#EXTRA_LANES_VERSION].
+    /// Whether the lane connects only while [#CALLS] is connected.
     boolean isExtra() {
         return kind.firstCode >= Kind.QUEUES.firstCode;
     }

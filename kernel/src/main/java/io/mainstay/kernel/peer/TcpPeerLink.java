@@ -85,9 +85,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         /// Does not fall back while the lane reconnects, because calls must stay in order.
         OutboundPeerConnection queueLane() {
             OutboundPeerConnection calls = lane(PeerLane.CALLS);
-            return calls.supports(PeerLane.QUEUES.minVersion())
-                    ? lanes.getOrDefault(PeerLane.QUEUES, calls)
-                    : calls;
+            return calls.reads() != null ? lanes.getOrDefault(PeerLane.QUEUES, calls) : calls;
         }
     }
 
@@ -361,13 +359,6 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     @Override
-    public boolean sharesHeartbeats(int node) {
-        Peer peer = peers.get(node);
-        return peer != null
-                && peer.lane(PeerLane.RAFT).supports(PeerHello.SHARED_HEARTBEATS_VERSION);
-    }
-
-    @Override
     public List<Integer> peers() {
         return peerIds;
     }
@@ -386,6 +377,17 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
             return 0;
         }
         return peers.get(node) instanceof Peer peer ? peer.queueLane().silentMs() : 1;
+    }
+
+    /// Returns the connected nodes that run the previous release.
+    public List<Integer> peersOfPreviousRelease() {
+        return peers.entrySet().stream()
+                .filter(
+                        peer ->
+                                peer.getValue().lanes.values().stream()
+                                        .anyMatch(OutboundPeerConnection::isToOlderPeer))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// Whether that node is up but rejects this node's connections, as far as is known.
@@ -409,6 +411,13 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     /// Returns the reason for rejecting a hello, or null if it is accepted.
     @Nullable String rejectionReason(PeerHello caller, @Nullable PeerLane lane, Channel channel) {
+        if (caller.newest() < PeerHello.MIN_VERSION) {
+            return "%s runs a release before 0.4.0, which cannot work with this one: stop all nodes to upgrade them, or roll to 0.4.0 and finalize it first"
+                    .formatted(
+                            caller.from() == PeerHello.NO_NODE
+                                    ? "the caller"
+                                    : displayName(caller.from()));
+        }
         if (!caller.isCompatible()) {
             return "the caller supports link versions %d to %d, the receiving node %d to %d"
                     .formatted(
@@ -444,6 +453,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// lower id.
     boolean isEarly(PeerHello caller) {
         Self own = self;
+        if (!caller.isCompatible()) {
+            return false;
+        }
         return own == null
                 || (caller.cluster().equals(own.cluster)
                         && caller.from() > own.node

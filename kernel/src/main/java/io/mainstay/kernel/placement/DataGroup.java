@@ -70,8 +70,7 @@ public record DataGroup(
                 id, factor, State.ACTIVE, 0, replicas, List.of(), List.of(), false, leader);
     }
 
-    /// Whether `meta` records the group's replicas. It does not below format level 5, nor for a
-    /// moment after that level is reached.
+    /// Whether `meta` records the group's replicas. It does not for a moment after a bootstrap, a restore or an upgrade.
     public boolean isAdopted() {
         return !replicas.isEmpty();
     }

@@ -272,10 +272,8 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
         DataGroup.CODEC.writeAll(out, groups.values());
         out.flag(rebalancing);
-        if (writtenVersion() > 1) {
-            out.number(pools.size());
-            pools.forEach((id, pool) -> POOL.write(out.number(id), pool));
-        }
+        out.number(pools.size());
+        pools.forEach((id, pool) -> POOL.write(out.number(id), pool));
         if (!reserved.isEmpty() || !large.isEmpty() || !requestedShards.isEmpty()) {
             FieldCodec.INT.writeAll(out, reserved);
             FieldCodec.INT.writeAll(out, large);
@@ -323,11 +321,6 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public int writtenVersion() {
-        return pools.isEmpty() && requestedShards.isEmpty() ? 1 : SNAPSHOT_VERSION;
     }
 
     @Override

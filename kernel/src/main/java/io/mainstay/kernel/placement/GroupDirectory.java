@@ -6,7 +6,6 @@ import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.runtime.LeaderDirectory;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
 
@@ -24,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /// Tracks the leader, replicas, size and load of every raft group, whether or not this node hosts
@@ -35,7 +33,7 @@ import java.util.function.IntPredicate;
 /// replicas are read directly. Use the result to route, plan and display; it proves nothing.
 ///
 /// Thread-safe. Reads take no lock and do no I/O.
-public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
+public final class GroupDirectory implements ReplicaListener {
 
     static final RpcMethod<HostReport, Boolean> REPORT =
             new RpcMethod<>(
@@ -68,7 +66,6 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
     private final Clock clock;
     private final Disk disk;
     private final IntPredicate isConnected;
-    private final BooleanSupplier isShared;
     private final int self;
     private final Map<Integer, ReplicaMeter> hosted = new ConcurrentSkipListMap<>();
 
@@ -89,18 +86,11 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
     /// and calls [#tick].
     ///
     /// @param isConnected whether the link to another node is up
-    /// @param isShared whether the cluster's format level allows reports
-    public GroupDirectory(
-            PeerRpc rpc,
-            Clock clock,
-            Disk disk,
-            IntPredicate isConnected,
-            BooleanSupplier isShared) {
+    public GroupDirectory(PeerRpc rpc, Clock clock, Disk disk, IntPredicate isConnected) {
         this.rpc = rpc;
         this.clock = clock;
         this.disk = disk;
         this.isConnected = isConnected;
-        this.isShared = isShared;
         this.self = rpc.transport().self();
         this.nextReportAt = clock.nanoTime();
         rpc.serve(
@@ -111,15 +101,7 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
                 });
     }
 
-    /// Whether the nodes exchange reports. Below format level 5 they do not, and the directory knows
-    /// only the local replicas.
-    @Override
-    public boolean isShared() {
-        return isShared.getAsBoolean();
-    }
-
     /// Returns the group's leader, or -1 if none is known and reachable.
-    @Override
     public int leader(int group) {
         Source source = freshest(group);
         return source != null && source.hasLeader ? source.replica.leader() : -1;
@@ -281,7 +263,7 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
 
     private synchronized void report(boolean evenIfUnchanged) {
         Set<Integer> others = rpc.transport().others();
-        if (others.isEmpty() || !isShared()) {
+        if (others.isEmpty()) {
             return;
         }
         HostReport report = localReport();

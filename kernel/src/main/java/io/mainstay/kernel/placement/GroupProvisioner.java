@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 public interface GroupProvisioner {
     /// Completes, on any thread, once this node's [DataGroups] has active groups with the
     /// [effective factor][DataGroups#effectiveFactor]. It is already complete if there are some.
-    /// Below format level 5 the factor is always 3.
     ///
     /// @param wanted the role and the namespace of the new data
     /// @return the effective factor; a failure carries a user-facing message, and a retry is safe

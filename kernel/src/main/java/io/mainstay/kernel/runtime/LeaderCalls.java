@@ -18,8 +18,7 @@ import java.util.function.Consumer;
 /// non-blocking; callbacks run on any thread.
 ///
 /// While the group has no leader, a call is retried for the method's timeout, but at most five
-/// seconds. A request may have 1 MiB, and a response any size. A node of release 0.2.0 serves no
-/// such call.
+/// seconds. A request may have 1 MiB, and a response any size.
 public final class LeaderCalls {
     /// Handles the calls of one method. Runs on the caller's thread or a peer link's event loop,
     /// and must not block.

@@ -269,12 +269,6 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                 .toList();
     }
 
-    /// Whether the cluster has enabled this format level, so that [#write] accepts a command of it.
-    public boolean acceptsFormatLevel(int level) {
-        ServiceRuntime started = runtime;
-        return started == null || started.acceptsFormatLevel(level);
-    }
-
     /// Writes a client's command to a group. `done` is called once, on any thread. If the group has
     /// had a [#serving] replica, its views include the change by then.
     public void write(int group, EncodedCommand command, Consumer<Result<R>> done) {

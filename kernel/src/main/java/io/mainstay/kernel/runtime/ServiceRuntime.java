@@ -18,9 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
 
 /// The shared state of the [replicated services][ReplicatedService] of one node: its replicas, one timer
 /// thread, and the calls to and from other nodes. Thread-safe.
@@ -45,7 +45,6 @@ public final class ServiceRuntime implements AutoCloseable {
     private final Map<Integer, ReplicatedService<?, ?>> services = new ConcurrentHashMap<>();
 
     private final Map<Integer, RaftGroup> hosted = new ConcurrentHashMap<>();
-    private volatile BooleanSupplier isFinalized = () -> true;
 
     /// Creates the runtime and serves the requests of other nodes. Starts no thread.
     ///
@@ -121,10 +120,10 @@ public final class ServiceRuntime implements AutoCloseable {
     }
 
     /// Sends requests to the leaders that the directory knows, without a search.
-    public void useDirectory(LeaderDirectory directory) {
-        isFinalized = directory::isShared;
-        locator.setKnownLeaders(
-                group -> directory.isShared() ? directory.leader(group) : ReplicaLocator.NO_NODE);
+    ///
+    /// @param leaders returns the node that leads a group, or -1 if none is known
+    public void useDirectory(IntUnaryOperator leaders) {
+        locator.setKnownLeaders(leaders);
     }
 
     public LeaderCalls leaderCalls() {
@@ -138,15 +137,8 @@ public final class ServiceRuntime implements AutoCloseable {
                 || (!replica.isRemoved()
                         && !replica.isOutOfSpace()
                         && !replica.isOutdated()
-                        && (replica.status().voters().contains(transport.self())
-                                || servesAsObserver()))
+                        && replica.status().voters().contains(transport.self()))
                 || transport.others().isEmpty();
-    }
-
-    /// The second node of two is a permanent observer, and a leader of release 0.2.0 would not serve
-    /// its requests.
-    private boolean servesAsObserver() {
-        return !isFinalized.getAsBoolean() && transport.others().size() == 1;
     }
 
     private void serve(ServiceRequest request, Consumer<ServiceResponse> done) {
@@ -201,11 +193,6 @@ public final class ServiceRuntime implements AutoCloseable {
 
     List<Integer> dataGroups() {
         return GroupKind.DATA.ids(dataGroups.getAsInt());
-    }
-
-    /// Whether the cluster has enabled this format level. Every node hosts `meta`, and so knows it.
-    boolean acceptsFormatLevel(int level) {
-        return hosted.values().stream().allMatch(group -> group.acceptsFormatLevel(level));
     }
 
     /// Stops the timer thread. Each domain closes its own services.

@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
@@ -43,7 +42,6 @@ public final class TieredStorage implements AutoCloseable {
     private final @Nullable RemotePageCache cache;
     private final TierConfig config;
     private final RandomGenerator random;
-    private final IntSupplier formatLevel;
     private final TierStats stats;
     private final Map<Integer, PolicyLookup> policies = new ConcurrentHashMap<>();
     private final ReplicatedService<TierMachine, Boolean> catalogs =
@@ -68,15 +66,10 @@ public final class TieredStorage implements AutoCloseable {
     /// @param store null if none is configured
     /// @param reads runs the reads of evicted payloads
     public TieredStorage(
-            @Nullable ObjectStore store,
-            TierConfig config,
-            Platform platform,
-            IntSupplier formatLevel,
-            Executor reads) {
+            @Nullable ObjectStore store, TierConfig config, Platform platform, Executor reads) {
         this.store = store;
         this.config = config;
         this.random = platform.random();
-        this.formatLevel = formatLevel;
         this.reads = reads;
         this.stats = new TierStats(platform.clock());
         this.cache = store == null ? null : new RemotePageCache(store, config.cacheBytes(), stats);
@@ -108,9 +101,7 @@ public final class TieredStorage implements AutoCloseable {
         if (store == null) {
             return Optional.of("no object store is configured (object-store.endpoint)");
         }
-        return formatLevel.getAsInt() < TierCommand.LEVEL
-                ? Optional.of("the upgrade is not completed with 'mainstay cluster finalize'")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /// Starts serving reads. Changes nothing in the store.

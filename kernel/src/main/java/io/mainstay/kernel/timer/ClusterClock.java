@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /// Tracks the wall clocks of all nodes, for waits that must not end early. A raft group's time is not
 /// enough for those: it runs fast while it converges on a new leader's clock, and can jump to it.
@@ -32,7 +31,6 @@ public final class ClusterClock {
 
     private final Clock clock;
     private final @Nullable PeerRpc rpc;
-    private final BooleanSupplier isFinalized;
     private final long startNanos;
 
     /// By node, a lower bound of its wall clock minus this node's uptime.
@@ -41,11 +39,9 @@ public final class ClusterClock {
     /// By node, the uptime at the last request. Confined to the thread of [#tick].
     private final Map<Integer, Long> polledMs = new TreeMap<>();
 
-    /// @param isFinalized whether all nodes support format level 5
-    public ClusterClock(Clock clock, @Nullable PeerRpc rpc, BooleanSupplier isFinalized) {
+    public ClusterClock(Clock clock, @Nullable PeerRpc rpc) {
         this.clock = clock;
         this.rpc = rpc;
-        this.isFinalized = isFinalized;
         this.startNanos = clock.nanoTime();
         if (rpc != null) {
             rpc.serve(WALL_CLOCK, (_, _, done) -> done.accept(clock.wallMs()));
@@ -58,7 +54,7 @@ public final class ClusterClock {
 
     /// Requests the clocks that are due.
     public void tick() {
-        if (rpc == null || !isFinalized.getAsBoolean()) {
+        if (rpc == null) {
             return;
         }
         long sentMs = uptimeMs();

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -46,7 +45,6 @@ public final class ClusterTime implements Clock {
     private Set<Integer> peers = Set.of();
     private boolean acceptsMinority;
 
-    private volatile BooleanSupplier allowsSteps = () -> false;
     private volatile boolean isAlone = true;
     private volatile boolean isTrusted;
 
@@ -70,10 +68,6 @@ public final class ClusterTime implements Clock {
         peers = Set.copyOf(others);
         samples.keySet().retainAll(peers);
         isAlone = peers.isEmpty();
-    }
-
-    public void allowStepsWhile(BooleanSupplier condition) {
-        allowsSteps = condition;
     }
 
     /// Lets the reachable nodes decide the first time. For a cluster that serves without most of its nodes.
@@ -183,7 +177,7 @@ public final class ClusterTime implements Clock {
 
     @Override
     public boolean allowsSteps() {
-        return allowsSteps.getAsBoolean();
+        return true;
     }
 
     @Override

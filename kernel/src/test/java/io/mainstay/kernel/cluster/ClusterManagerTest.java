@@ -13,6 +13,7 @@ import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerThreads;
+import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.recovery.ForceNewCluster;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
@@ -106,7 +107,8 @@ class ClusterManagerTest {
         groups.start();
         assertThat(groups.awaitReady(READY)).isTrue();
         MetaBootstrap.bootstrap(groups.meta(), placement, "0", 0).get(30, TimeUnit.SECONDS);
-        cluster.setFormatLevel(() -> placement.placement().level());
+        cluster.setPlacementIntent(
+                new DataGroupsMachine(() -> placement.applied().queues().groups())::view);
         return node;
     }
 

@@ -65,9 +65,9 @@ class VoterPlanTest {
     @Test
     void votesMoveToTheNodesWithTheRoleAndStayThree() {
         Set<Integer> before = Set.of(1, 2, 3, 4, 5);
-        assertThat(settle(withServiceNodes(2, 7, 8), Set.of(), before, 5)).containsExactly(2, 7, 8);
-        assertThat(settle(withServiceNodes(8), Set.of(), before, 5)).containsExactly(1, 2, 8);
-        assertThat(settle(withServiceNodes(), Set.of(), before, 5)).isEqualTo(before);
+        assertThat(settle(withServiceNodes(2, 7, 8), Set.of(), before)).containsExactly(2, 7, 8);
+        assertThat(settle(withServiceNodes(8), Set.of(), before)).containsExactly(1, 2, 8);
+        assertThat(settle(withServiceNodes(), Set.of(), before)).isEqualTo(before);
     }
 
     @Test
@@ -107,15 +107,14 @@ class VoterPlanTest {
     /// Applies changes until none is left, and checks that no step removes a voter before its
     /// successor votes.
     private static Set<Integer> settle(
-            List<ClusterMember> members, Set<Integer> down, Set<Integer> voters, int max) {
+            List<ClusterMember> members, Set<Integer> down, Set<Integer> voters) {
         Set<Integer> now = new TreeSet<>(voters);
         Set<Integer> reachable = new TreeSet<>();
         members.forEach(member -> reachable.add(member.node()));
         reachable.removeAll(down);
         Set<Integer> staying = new TreeSet<>(VoterPlan.remainingNodes(members));
         for (int steps = 0; steps < 20; steps++) {
-            VoterPlan.Change change =
-                    VoterPlan.nextChange(members, reachable, List.copyOf(now), max);
+            VoterPlan.Change change = VoterPlan.nextChange(members, reachable, List.copyOf(now));
             if (change == null) {
                 return now;
             }
@@ -137,54 +136,14 @@ class VoterPlanTest {
     @Test
     void lostNodeStaysAVoterUntilItIsReplaced() {
         Set<Integer> three = Set.of(1, 2, 3);
-        assertThat(settle(replacing(3, 3, 0), Set.of(3), three, 5)).isEqualTo(three);
-        assertThat(settle(replacing(3, 3, 1), Set.of(3), three, 5)).containsExactly(1, 2, 4);
-        assertThat(settle(replacing(1, 4, 0), Set.of(), three, 3))
+        assertThat(settle(replacing(3, 3, 0), Set.of(3), three)).isEqualTo(three);
+        assertThat(settle(replacing(3, 3, 1), Set.of(3), three)).containsExactly(1, 2, 4);
+        assertThat(settle(replacing(1, 4, 0), Set.of(), three))
                 .as("the fourth one is there already")
                 .containsExactly(2, 3, 4);
         Set<Integer> five = Set.of(1, 2, 3, 4, 5);
-        assertThat(settle(replacing(2, 5, 0), Set.of(2), five, 5)).isEqualTo(five);
-        assertThat(settle(replacing(2, 5, 1), Set.of(2), five, 5)).containsExactly(1, 3, 4, 5, 6);
-        assertThat(settle(replacing(2, 5, 0), Set.of(2), three, 3))
-                .as("copies of queues go to who has none")
-                .containsExactly(1, 3, 4);
-    }
-
-    /// Returns the members of a cluster in which the data replicas of one node should move to
-    /// another.
-    private static List<ClusterMember> moving(int from, int to, int nodes) {
-        List<ClusterMember> members = new ArrayList<>(members(nodes));
-        members.set(
-                from - 1, members.get(from - 1).with(ClusterMember.ReplicaPreference.ELSEWHERE));
-        members.set(to - 1, members.get(to - 1).with(ClusterMember.ReplicaPreference.WANTED));
-        return members;
-    }
-
-    @Test
-    void dataReplicasMoveOffARemainingNode() {
-        List<ClusterMember> members = moving(1, 5, 5);
-        Set<Integer> three = Set.of(1, 2, 3);
-        List<ClusterMember> its = VoterPlan.forDataGroups(members);
-        assertThat(settle(its, Set.of(4, 5), three, 3)).as("nobody has them yet").isEqualTo(three);
-        assertThat(settle(its, Set.of(4), three, 3)).containsExactly(2, 3, 5);
-        assertThat(VoterPlan.eligibleLeaders(its, List.of(1, 2, 3))).containsExactly(2, 3);
-        assertThat(settle(members, Set.of(), Set.of(1, 2, 3, 4, 5), 5))
-                .as("its other votes stay")
-                .containsExactly(1, 2, 3, 4, 5);
-        assertThat(VoterPlan.dataNodeCandidates(members)).containsExactly(5, 2, 3, 4);
-    }
-
-    @Test
-    void movingReplicasOffANodeDoesNotAffectOtherNodes() {
-        List<ClusterMember> members = moving(1, 4, 4);
-        assertThat(
-                        settle(
-                                VoterPlan.forDataGroups(members.subList(0, 3)),
-                                Set.of(),
-                                Set.of(2, 3, 4),
-                                3))
-                .as("the one that took them is gone for good")
-                .containsExactly(2, 3);
+        assertThat(settle(replacing(2, 5, 0), Set.of(2), five)).isEqualTo(five);
+        assertThat(settle(replacing(2, 5, 1), Set.of(2), five)).containsExactly(1, 3, 4, 5, 6);
     }
 
     @Test
@@ -196,15 +155,15 @@ class VoterPlanTest {
                     new ClusterMember(
                             node, "", "", "", new TreeMap<>(), zones.get(node - 1), "", 1));
         }
-        assertThat(settle(members, Set.of(), Set.of(1), 5)).containsExactly(1, 3, 4);
-        assertThat(settle(members, Set.of(), Set.of(1, 2, 3), 5)).containsExactly(1, 3, 4);
-        assertThat(settle(members, Set.of(4), Set.of(1, 2, 3), 5)).containsExactly(1, 2, 3);
+        assertThat(settle(members, Set.of(), Set.of(1))).containsExactly(1, 3, 4);
+        assertThat(settle(members, Set.of(), Set.of(1, 2, 3))).containsExactly(1, 3, 4);
+        assertThat(settle(members, Set.of(4), Set.of(1, 2, 3))).containsExactly(1, 2, 3);
     }
 
     @Test
     void aLoneNodeMovesToAnotherMachine() {
-        assertThat(settle(replacing(1, 1, 1), Set.of(), Set.of(1), 5)).containsExactly(2);
-        assertThat(settle(replacing(1, 2, 1), Set.of(), Set.of(1), 5)).hasSize(1);
+        assertThat(settle(replacing(1, 1, 1), Set.of(), Set.of(1))).containsExactly(2);
+        assertThat(settle(replacing(1, 2, 1), Set.of(), Set.of(1))).hasSize(1);
     }
 
     @Test
@@ -212,14 +171,13 @@ class VoterPlanTest {
         Random random = new Random(5);
         for (int run = 0; run < 500; run++) {
             int nodes = 2 + random.nextInt(7);
-            int max = random.nextBoolean() ? 3 : 5;
             Set<Integer> voters =
-                    settle(members(nodes), Set.of(), Set.of(1 + random.nextInt(nodes)), max);
+                    settle(members(nodes), Set.of(), Set.of(1 + random.nextInt(nodes)));
             int node = 1 + random.nextInt(nodes);
             // Two of three voters are a quorum; a single voter cannot be down.
             boolean down = nodes > 2 && random.nextBoolean();
             Set<Integer> then =
-                    settle(replacing(node, nodes, 1), down ? Set.of(node) : Set.of(), voters, max);
+                    settle(replacing(node, nodes, 1), down ? Set.of(node) : Set.of(), voters);
             assertThat(then).doesNotContain(node).hasSizeGreaterThanOrEqualTo(voters.size());
         }
     }

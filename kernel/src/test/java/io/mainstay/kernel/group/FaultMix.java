@@ -115,9 +115,6 @@ public final class FaultMix {
     /// Payload bytes in one entry of a large command.
     public int chunkBytes = LargeCommands.CHUNK_BYTES;
 
-    /// The time from which the first node may seal segments, as after an upgrade. The others follow.
-    int sealingFromMs = 1_500;
-
     /// Mean time between two corruptions of a sealed segment of the first node.
     int bitRotMs;
 
@@ -125,12 +122,6 @@ public final class FaultMix {
     int fullDiskMs;
 
     private FaultMix() {}
-
-    /// Keeps the nodes at a format level without sealed segments.
-    FaultMix withoutSealing() {
-        sealingFromMs = Integer.MAX_VALUE;
-        return this;
-    }
 
     /// Returns a mix with all faults.
     public static FaultMix allFaults() {

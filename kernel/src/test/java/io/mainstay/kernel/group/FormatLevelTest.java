@@ -7,7 +7,6 @@ import io.mainstay.kernel.group.replica.StateMachineSet;
 
 import org.junit.jupiter.api.Test;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -75,28 +74,9 @@ class FormatLevelTest {
         assertThat(node.machines.get(1).publishedCount).isEqualTo(2);
     }
 
-    /// A node that is downgraded must be able to read the later release's snapshots.
     @Test
-    void snapshotOmitsStateMachinesAboveTheClusterLevel() {
-        StateMachineSet machines =
-                new StateMachineSet(List.of(new ProbeMachine(), new NewestLevelMachine()));
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        machines.snapshot(piece -> all.writeBytes(bytes(piece)));
-        machines.limitFormatLevel(() -> FormatLevel.AUTHORITIES);
-        ByteArrayOutputStream known = new ByteArrayOutputStream();
-        machines.snapshot(piece -> known.writeBytes(bytes(piece)));
-        ByteArrayOutputStream before = new ByteArrayOutputStream();
-        new StateMachineSet(List.of(new ProbeMachine()))
-                .snapshot(piece -> before.writeBytes(bytes(piece)));
-        assertThat(known.toByteArray()).isEqualTo(before.toByteArray());
-        assertThat(all.size()).isGreaterThan(known.size());
-        machines.restore(StoredInput.of(ByteBuffer.wrap(known.toByteArray())));
-    }
-
-    @Test
-    void snapshotKeepsUsedStateMachinesWhileTheKnownLevelLags() {
+    void snapshotKeepsUsedStateMachines() {
         StateMachineSet machines = new StateMachineSet(List.of(new NewestLevelMachine()));
-        machines.limitFormatLevel(() -> FormatLevel.FIRST);
         Proposal command = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
         command.add(MachineId.JOBS, 1, ByteBuffer.allocate(8).putLong(0, 7));
         machines.apply(0, 0, command.toEntry(0), new ArrayList<>(), new ArrayList<>());

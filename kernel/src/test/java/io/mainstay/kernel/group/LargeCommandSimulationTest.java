@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Large commands under every fault: each is applied whole and once or not at all, a rejected one
-/// never, and every chunk of a payload survives relocation and snapshot transfer. Chunks are small
+/// never, and every chunk of a payload survives sealing and snapshot transfer. Chunks are small
 /// here, so that faults often fall between them.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
@@ -28,7 +28,7 @@ class LargeCommandSimulationTest {
     void largeCommandsAreAtomicAcrossFailovers() {
         SimChecker.Counts total = run("largeCommandsAreAtomicAcrossFailovers", 3, 3, mix -> {});
         assertThat(total.largeForwarded).isPositive();
-        assertThat(total.relocatedBytes).isPositive();
+        assertThat(total.sealedBytes).isPositive();
         assertThat(total.installs).isPositive();
     }
 
@@ -37,7 +37,7 @@ class LargeCommandSimulationTest {
         SimChecker.Counts total =
                 run("largeCommandsAreAtomicAcrossPowerCuts", 2, 1, mix -> mix.powerMs = 700);
         assertThat(total.large).isPositive();
-        assertThat(total.relocatedBytes).isPositive();
+        assertThat(total.sealedBytes).isPositive();
     }
 
     @Test

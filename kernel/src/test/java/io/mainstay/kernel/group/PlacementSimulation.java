@@ -584,11 +584,6 @@ final class PlacementSimulation implements SimWorkload {
         }
 
         @Override
-        public boolean isPlacementEnabled() {
-            return true;
-        }
-
-        @Override
         public ClusterMembers members() {
             return machine.members();
         }

@@ -236,10 +236,6 @@ public final class PlantedBugs {
         return recordsLost(RecordType.ELECTION_STATE, 3);
     }
 
-    static PlantedBug relocatedPayloadsSometimesLost() {
-        return recordsLost(RecordType.BODIES, 3);
-    }
-
     static PlantedBug segmentDirectoryNotSynced() {
         return new PlantedBug() {
             @Override

@@ -212,12 +212,6 @@ class PlantedBugsTest {
                 1,
                 FaultMix::allFaults,
                 PlantedBugs::segmentDirectoryNotSynced,
-                PayloadWorkload::new),
-        RELOCATED_PAYLOADS_SOMETIMES_LOST(
-                10,
-                1,
-                () -> FaultMix.allFaults().withoutSealing(),
-                PlantedBugs::relocatedPayloadsSometimesLost,
                 PayloadWorkload::new);
 
         final int seeds;

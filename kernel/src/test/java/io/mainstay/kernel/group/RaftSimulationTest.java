@@ -237,29 +237,29 @@ class RaftSimulationTest {
     }
 
     @Test
-    void soleVoterNeverLosesRelocatedPayloads() {
+    void soleVoterNeverLosesOldPayloads() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel RaftSimulationTest#soleVoterNeverLosesRelocatedPayloads",
+                        "kernel RaftSimulationTest#soleVoterNeverLosesOldPayloads",
                         5,
                         1,
-                        () -> manyPowerCuts().withoutSealing(),
+                        () -> manyPowerCuts(),
                         PayloadWorkload::new,
                         PlantedBug.NONE);
-        assertThat(total.relocatedBytes).isPositive();
+        assertThat(total.sealedBytes).isPositive();
     }
 
     @Test
-    void votersNeverLoseRelocatedPayloads() {
+    void votersNeverLoseOldPayloads() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel RaftSimulationTest#votersNeverLoseRelocatedPayloads",
+                        "kernel RaftSimulationTest#votersNeverLoseOldPayloads",
                         3,
                         3,
-                        () -> FaultMix.allFaults().withoutSealing(),
+                        () -> FaultMix.allFaults(),
                         PayloadWorkload::new,
                         PlantedBug.NONE);
-        assertThat(total.relocatedBytes).isPositive();
+        assertThat(total.sealedBytes).isPositive();
         assertThat(total.pieces).isPositive();
     }
 

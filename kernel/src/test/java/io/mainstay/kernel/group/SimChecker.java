@@ -34,7 +34,6 @@ public final class SimChecker {
         long truncations;
         long thrown;
         long rebuilds;
-        long relocatedBytes;
         long sealedBytes;
         long segmentRepairs;
         long linkedSegments;
@@ -64,7 +63,6 @@ public final class SimChecker {
             truncations += other.truncations;
             thrown += other.thrown;
             rebuilds += other.rebuilds;
-            relocatedBytes += other.relocatedBytes;
             sealedBytes += other.sealedBytes;
             segmentRepairs += other.segmentRepairs;
             linkedSegments += other.linkedSegments;
@@ -74,7 +72,7 @@ public final class SimChecker {
 
         @Override
         public String toString() {
-            return "%,d commands acknowledged, %,d in memory of %,d (%,d unknown), %,d submitted (%,d unknown), %,d reads served of %,d, %,d frames, %,d kills, %,d power cuts, %,d elections, %,d snapshots, %,d installed with %,d pieces, %,d truncations, %,d changes of voters, %,d exceptions thrown in a group, %,d groups rebuilt, %,d bytes of bodies moved"
+            return "%,d commands acknowledged, %,d in memory of %,d (%,d unknown), %,d submitted (%,d unknown), %,d reads served of %,d, %,d frames, %,d kills, %,d power cuts, %,d elections, %,d snapshots, %,d installed with %,d pieces, %,d truncations, %,d changes of voters, %,d exceptions thrown in a group, %,d groups rebuilt, %,d bytes sealed"
                     .formatted(
                             acknowledged,
                             remembered,
@@ -95,7 +93,7 @@ public final class SimChecker {
                             voterChanges,
                             thrown,
                             rebuilds,
-                            relocatedBytes);
+                            sealedBytes);
         }
     }
 

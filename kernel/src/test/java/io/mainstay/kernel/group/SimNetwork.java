@@ -104,11 +104,6 @@ final class SimNetwork {
             }
 
             @Override
-            public boolean sharesHeartbeats(int to) {
-                return to != mix.olderNode && from.id != mix.olderNode;
-            }
-
-            @Override
             public List<Integer> peers() {
                 return members.stream()
                         .filter(other -> other.incarnation > 0 || other.id <= mix.nodesWithData)
@@ -202,10 +197,6 @@ final class SimNetwork {
 
     /// An older node would drop a version that it does not support.
     private void checkVersion(int to, ByteBuffer frame) {
-        SimChecker.require(
-                to != mix.olderNode || frame.get(KIND_POSITION) < RaftFrame.HEARTBEAT_REQUEST,
-                "node %d got a frame of a later release",
-                to);
         if (frame.get(KIND_POSITION) == RaftFrame.REQUEST) {
             short api = frame.getShort(KIND_POSITION + 1);
             short version = frame.getShort(KIND_POSITION + 3);

@@ -94,12 +94,10 @@ public final class SimNode {
     /// transfer payloads.
     private final boolean[] installedSnapshot;
 
-    private long relocatedSeen;
-
     SimNode(int id, KernelSimulation simulation, RandomGenerator random) {
         this.id = id;
         this.simulation = simulation;
-        this.segments = new SimSegments(id, disk, simulation);
+        this.segments = new SimSegments(disk, simulation);
         this.leadership = new LeadershipChecker(this, simulation.groupCount);
         this.scheduler = simulation.scheduler;
         this.random = random;
@@ -133,7 +131,6 @@ public final class SimNode {
         faultInjectors.forEach(FaultInjector::disarm);
         Arrays.fill(publishedOffsets, -1);
         Arrays.fill(rebuildsSeen, 0);
-        relocatedSeen = 0;
         leadership.onNodeStarting();
         PlantedBug plant = simulation.plant;
         Disk seen = plant.disk(disk);
@@ -277,8 +274,6 @@ public final class SimNode {
                         group(group).payloads(), "group %d of node %d".formatted(group, id));
             }
         }
-        simulation.checker.counts.relocatedBytes += groups.relocatedBytes() - relocatedSeen;
-        relocatedSeen = groups.relocatedBytes();
     }
 
     /// Kills the process or cuts the power, without notifying other nodes.

@@ -18,14 +18,12 @@ import java.util.random.RandomGenerator;
 
 /// The sealed segments of a simulated node: their settings, counts and corruption.
 final class SimSegments {
-    private final int node;
     private final SimDisk disk;
     private final KernelSimulation simulation;
     private final Map<String, byte[]> corrupted = new TreeMap<>();
     private SegmentStats counted;
 
-    SimSegments(int node, SimDisk disk, KernelSimulation simulation) {
-        this.node = node;
+    SimSegments(SimDisk disk, KernelSimulation simulation) {
         this.disk = disk;
         this.simulation = simulation;
     }
@@ -43,9 +41,6 @@ final class SimSegments {
     }
 
     void onStarted(SegmentMaintenance segments) {
-        long from = (simulation.mix.sealingFromMs + 200L * (node - 1)) * SimScheduler.MS;
-        segments.stores().enableWhen(() -> simulation.scheduler.now() >= from);
-        segments.stores().enableLinksWhen(() -> true);
         segments.configureScrub(1 << 20, Duration.ofMillis(300));
         counted = segments.stats();
     }

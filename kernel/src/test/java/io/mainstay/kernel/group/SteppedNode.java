@@ -50,11 +50,7 @@ public final class SteppedNode {
     /// Whether its threads behave as on a node without peers.
     public boolean standalone = true;
 
-    /// Whether the format level allows sealed segments.
-    public boolean sealing;
-
-    /// Whether sealed segments may be links to journal segments.
-    public boolean linking;
+    private boolean sealing = true;
 
     public MemoryTree memory = MemoryTree.ofJvm(0);
 
@@ -101,8 +97,7 @@ public final class SteppedNode {
                                     wrapper.apply(machines.getLast()), payloadMachines.getLast());
                         },
                         new Wiring());
-        groups.segments().stores().enableWhen(() -> sealing);
-        groups.segments().stores().enableLinksWhen(() -> linking);
+        groups.segments().stores().setPinned(!sealing);
         for (int i = 0; i < 1_000 && !leadsAllGroups(); i++) {
             clock.advance(Duration.ofMillis(10));
             iterate();
@@ -128,6 +123,12 @@ public final class SteppedNode {
     public void powerCut(long seed) throws IOException {
         disk.powerCut(new SplittableRandom(seed));
         open();
+    }
+
+    /// Pauses or resumes the sealing of payloads, also across restarts.
+    public void setSealing(boolean isOn) {
+        sealing = isOn;
+        groups.segments().stores().setPinned(!isOn);
     }
 
     /// Runs one iteration of each thread.

@@ -22,8 +22,6 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -326,12 +324,9 @@ class TcpClusterTest {
                 .hasSize(2);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void replicaThatRetainsTheJournalFetchesItsSnapshotBelowTheWatermark(boolean sealing)
-            throws Exception {
+    @Test
+    void replicaThatRetainsTheJournalFetchesItsSnapshotBelowTheWatermark() throws Exception {
         start(true);
-        members.forEach(member -> member.groups.segments().stores().enableWhen(() -> sealing));
         apply(leader(), 10);
         await().atMost(LONG).until(() -> members.getLast().machines.get(1).publishedCount == 10);
         members.getLast().close();
@@ -348,7 +343,6 @@ class TcpClusterTest {
         members.set(VOTERS - 1, late);
         late.freeBytes = WATERMARK_BYTES - 100;
         late.journal.checkFreeSpace();
-        late.groups.segments().stores().enableWhen(() -> sealing);
         link();
         late.groups.start();
 

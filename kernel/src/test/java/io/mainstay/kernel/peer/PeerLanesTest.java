@@ -3,7 +3,6 @@ package io.mainstay.kernel.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.real.SystemThreads;
 import io.netty.buffer.Unpooled;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -89,38 +87,6 @@ class PeerLanesTest {
                 "peer-link-",
                 () -> two.sendResponse(1, frame(3, RaftLaneHandler.BULK_FRAME_BYTES)));
         awaitReceivedOn("mainstay-driver", () -> two.sendResponse(1, frame(0, SMALL)));
-    }
-
-    @Test
-    void peerOfLinkVersionOneGetsAllTrafficOnItsThreeLanes() throws IOException {
-        TcpPeerLink one = link(1, 3);
-        ServerSocket server = listenAsPeerOf(one);
-        Map<PeerLane, RawPeer> lanes = new ConcurrentHashMap<>();
-        while (lanes.size() < 3) {
-            RawPeer peer = new RawPeer(server.accept());
-            resources.add(peer);
-            lanes.put(PeerLane.of(PeerHello.decode(peer.receive()).lane()), peer);
-        }
-        assertThat(lanes).containsOnlyKeys(PeerLane.RAFT, PeerLane.CALLS, PeerLane.FILES);
-        for (var lane : lanes.entrySet()) {
-            lane.getValue()
-                    .send(
-                            new PeerHello(
-                                            1,
-                                            1,
-                                            lane.getKey().code(),
-                                            2,
-                                            1,
-                                            RawPeer.CLUSTER,
-                                            MessageVersions.SUPPORTED)
-                                    .encode());
-        }
-
-        await().atMost(LONG).until(() -> one.isConnected(2) && one.sendRequest(2, frame(3, SMALL)));
-        one.calls().call(2, CallKind.QUEUES, ByteBuffer.allocate(1), LONG);
-        assertThat(skipHeartbeats(lanes.get(PeerLane.RAFT)).getInt()).isEqualTo(3);
-        assertThat(CallFrame.decode(skipHeartbeats(lanes.get(PeerLane.CALLS))).code())
-                .isEqualTo((byte) CallKind.QUEUES.number());
     }
 
     @Test

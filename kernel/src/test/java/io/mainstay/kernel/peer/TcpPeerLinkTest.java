@@ -349,7 +349,9 @@ class TcpPeerLinkTest {
                         "another cluster",
                         new PeerHello(7, 9, good.lane(), 1, 2, RawPeer.CLUSTER, good.reads()),
                         "versions 7 to 9",
-                        new PeerHello(1, 1, (byte) 99, 1, 2, RawPeer.CLUSTER, good.reads()),
+                        new PeerHello(1, 2, good.lane(), 1, 2, RawPeer.CLUSTER, good.reads()),
+                        "before 0.4.0",
+                        new PeerHello(3, 3, (byte) 99, 1, 2, RawPeer.CLUSTER, good.reads()),
                         "does not support");
         for (var each : refused.entrySet()) {
             try (RawPeer caller = callTwo(two)) {

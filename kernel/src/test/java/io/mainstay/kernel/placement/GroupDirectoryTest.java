@@ -27,7 +27,7 @@ class GroupDirectoryTest {
     private final Peers peers = new Peers();
     private final ManualClock clock = new ManualClock();
     private final GroupDirectory directory =
-            new GroupDirectory(new PeerRpc(peers), clock, null, connected::contains, () -> true);
+            new GroupDirectory(new PeerRpc(peers), clock, null, connected::contains);
 
     private static final class ManualClock implements Clock {
         long nanos;

@@ -17,29 +17,27 @@ class TierMachineTest {
     private final TierMachine catalog = new TierMachine();
     private final StateMachineSet machines = new StateMachineSet(List.of(catalog));
 
-    private ByteBuffer snapshot(int level) {
+    private ByteBuffer snapshot() {
         ByteBuffer bytes = ByteBuffer.allocate(1 << 10);
-        machines.limitFormatLevel(() -> level);
         machines.snapshot(bytes::put);
         return bytes.flip();
     }
 
     @Test
-    void aSnapshotKeepsTheCatalogWhileMetaLags() {
-        assertThat(snapshot(TierCommand.LEVEL).remaining()).isZero();
+    void aSnapshotHasTheCatalogOnlyOnceItIsUsed() {
+        assertThat(snapshot().remaining()).isZero();
         Proposal reserve = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
         reserve.add(
                 catalog.id(),
                 TierCommand.LEVEL,
                 TierCommand.CODEC.encode(new TierCommand.Reserve("key")));
         machines.apply(0, 0, reserve.toEntry(0), new ArrayList<>(), new ArrayList<>());
-        ByteBuffer lagging = snapshot(TierCommand.LEVEL - 1);
-        assertThat(lagging).isEqualTo(snapshot(TierCommand.LEVEL));
+        ByteBuffer used = snapshot();
 
         machines.clear();
-        assertThat(snapshot(TierCommand.LEVEL).remaining()).isZero();
-        machines.restore(StoredInput.of(lagging.duplicate()));
+        assertThat(snapshot().remaining()).isZero();
+        machines.restore(StoredInput.of(used.duplicate()));
         assertThat(catalog.reserved()).isEqualTo("key");
-        assertThat(snapshot(TierCommand.LEVEL - 1)).isEqualTo(lagging);
+        assertThat(snapshot()).isEqualTo(used);
     }
 }

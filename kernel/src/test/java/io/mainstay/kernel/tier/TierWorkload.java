@@ -1,6 +1,5 @@
 package io.mainstay.kernel.tier;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -72,7 +71,6 @@ final class TierWorkload implements SimWorkload {
                                                 plant.apply(store),
                                                 CONFIG,
                                                 host.platform(),
-                                                () -> FormatLevel.NEWEST,
                                                 host.eventLoop(MS)),
                                         new TreeMap<>()));
         OwnedLogsMachine logs = new OwnedLogsMachine();

@@ -18,9 +18,7 @@ import java.util.concurrent.CompletionStage;
 class ClusterClockTest {
     private final SimClock local = new SimClock(1_000_000_000);
     private final Peer peer = new Peer();
-    private boolean isFinalized = true;
-    private final ClusterClock clock =
-            new ClusterClock(local, new PeerRpc(peer), () -> isFinalized);
+    private final ClusterClock clock = new ClusterClock(local, new PeerRpc(peer));
 
     private static final class Peer implements RpcTransport {
         CompletableFuture<ByteBuffer> response;
@@ -87,12 +85,5 @@ class ClusterClockTest {
         assertThat(lagMs()).isEqualTo(ClockReading.MAX_SKEW_MS);
         local.advance(Duration.ofMillis(ClusterClock.STARTUP_WAIT_MS));
         assertThat(lagMs()).isZero();
-    }
-
-    @Test
-    void olderNodesGetNoRequest() {
-        isFinalized = false;
-        clock.tick();
-        assertThat(peer.response).isNull();
     }
 }

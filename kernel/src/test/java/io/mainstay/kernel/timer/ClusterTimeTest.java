@@ -53,7 +53,6 @@ class ClusterTimeTest {
                             .filter(other -> other != id)
                             .boxed()
                             .collect(Collectors.toSet()));
-            time.allowStepsWhile(() -> true);
             group = new GroupClock(time);
             group.onEntryApplied(lastStampMs, false);
             isUp = true;

@@ -37,6 +37,7 @@ public final class SimDisk implements Disk {
     private final Set<String> locks = new HashSet<>();
     private final long totalBytes;
     private long usedByOthers;
+    private boolean supportsLinks = true;
     private int incarnation;
     private boolean failNextSync;
     private boolean failNextWrite;
@@ -160,9 +161,14 @@ public final class SimDisk implements Disk {
         change(new DirectoryChange(node(from), from, to));
     }
 
+    /// Lets [#link] fail, as on a file system without hard links.
+    public synchronized void setSupportsLinks(boolean supports) {
+        supportsLinks = supports;
+    }
+
     @Override
     public synchronized boolean link(String existing, String name) throws IOException {
-        if (exists(name)) {
+        if (!supportsLinks || exists(name)) {
             return false;
         }
         change(new DirectoryChange(node(existing), null, name));

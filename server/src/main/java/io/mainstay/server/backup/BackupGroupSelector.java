@@ -124,7 +124,7 @@ final class BackupGroupSelector {
         }
         if (!queues.isEmpty()) {
             sentences.add(
-                    "The backup lacks single-replica queues from before 0.3.0, because their nodes are down or the upgrade is not finalized: "
+                    "The backup lacks single-replica queues from before 0.3.0, because their nodes are down: "
                             + GroupContents.abbreviate(queues));
         }
         return String.join(". ", sentences);

@@ -24,8 +24,8 @@ import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
-import io.mainstay.server.directory.NewDirectoryMarker;
 import io.mainstay.server.directory.RestoreMarker;
+import io.mainstay.server.upgrade.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,6 @@ import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
@@ -51,8 +50,7 @@ import java.util.function.Consumer;
 /// cut    all logs at one instant, see ConsistentCut
 /// copy   one source after the other, each log truncated to the cut
 /// ```
-/// The first two steps are retried during elections and moves. Below format level 5 this node must
-/// host all groups, and its journal position is the cut.
+/// The first two steps are retried during elections and moves.
 public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackupWriter.class);
 
@@ -133,10 +131,6 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     /// @param needsHold false if the caller protects the objects of tiered storage
     void write(OutputStream to, boolean allowsPartial, boolean needsHold) throws IOException {
         groups.requireLoaded();
-        if (!groupDirectory.isShared() && groups.hosted(GroupKind.DATA).isEmpty()) {
-            throw new IOException(
-                    "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them), or complete the upgrade with 'mainstay cluster finalize'");
-        }
         if (isWriting.getAndSet(true)) {
             throw new IOException("a backup of this node is already in progress");
         }
@@ -225,18 +219,15 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
 
     private Plan prepare(BackupGroupSelector selector) throws IOException {
         boolean isAlone = isAlone();
-        boolean isSpread = !isAlone && groupDirectory.isShared();
         DataGroups intent = dataGroups.view();
         NodeIdentity identity = NodeIdentity.read(platform.disk());
         List<Integer> omitted =
-                isSpread ? selector.selectOmitted(intent, this::hasLeader) : List.of();
+                isAlone ? List.of() : selector.selectOmitted(intent, this::hasLeader);
         List<String> omittedContents = selector.contentsOf(intent, omitted);
         List<Integer> singles = selector.usedSingleGroups(rpc.transport().others());
         SingleGroupConversion conversion =
                 SingleGroupConversion.of(
-                        isSpread
-                                ? selector.selectSingleGroups(singles, this::hasLeader)
-                                : List.of(),
+                        isAlone ? List.of() : selector.selectSingleGroups(singles, this::hasLeader),
                         intent.lastId());
 
         Set<Integer> all = new TreeSet<>(intent.ids());
@@ -249,22 +240,18 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
             // A pinned replica cannot catch up with a snapshot.
             BackupWaits.catchUp(
                     groups.hosted().stream()
-                            .filter(
-                                    group ->
-                                            !isSpread
-                                                    || (all.contains(group.id())
-                                                            && runtime.isServing(group)))
+                            .filter(group -> all.contains(group.id()) && runtime.isServing(group))
                             .toList());
         }
         List<Integer> restored = all.stream().map(conversion::rename).toList();
         pinSources(all, isAlone ? identity : identity.hosting(intent.initialCount(), restored));
 
-        Map<Integer, Long> ends = Map.of();
+        Map<Integer, Long> ends;
         if (isAlone) {
             // A fenced group has no leader, but no other replica either.
             all.removeIf(id -> groups.group(id).status().role() == RaftGroup.Role.FENCED);
             ends = takeCut(all);
-        } else if (isSpread) {
+        } else {
             ends = takeCut(all);
             BackupWaits.catchUp(List.of(groups.meta()));
         }
@@ -289,7 +276,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         Map<Integer, Set<Integer>> byLeader = new TreeMap<>();
         for (int id : all) {
             RaftGroup replica = groups.find(id);
-            if (!groupDirectory.isShared() || (replica != null && runtime.isServing(replica))) {
+            if (replica != null && runtime.isServing(replica)) {
                 local.add(id);
             } else {
                 byLeader.computeIfAbsent(groupDirectory.leader(id), _ -> new TreeSet<>()).add(id);

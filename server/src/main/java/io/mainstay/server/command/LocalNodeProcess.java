@@ -6,8 +6,8 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.server.directory.NewDirectoryMarker;
 import io.mainstay.server.modules.ServerModules;
+import io.mainstay.server.upgrade.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 

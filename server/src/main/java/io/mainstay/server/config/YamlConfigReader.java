@@ -1,10 +1,9 @@
 package io.mainstay.server.config;
 
-import io.mainstay.platform.TextDecoder.InvalidTextException;
 import io.mainstay.platform.TextDecoder;
+import io.mainstay.platform.TextDecoder.InvalidTextException;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 
-import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -21,9 +20,6 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -44,7 +44,7 @@ public final class ClusterAdminService implements ClusterAdmin {
     private final boolean loopback;
     private final ClusterStatusCollector collector;
     private final GroupDirectory directory;
-    private final ReplicaMovers movers;
+    private final ReplicaMover mover;
     private final NodeRemovalHandler removals;
     private final NodeReplacementHandler replacements;
     private final LeaderRebalanceHandler rebalances;
@@ -61,8 +61,7 @@ public final class ClusterAdminService implements ClusterAdmin {
             boolean loopback,
             GroupContents contents,
             GroupDirectory directory,
-            PlacementService balancer,
-            ReplicaMovers movers) {
+            PlacementService balancer) {
         this.placement = placement;
         this.cluster = cluster;
         this.groups = groups;
@@ -70,11 +69,11 @@ public final class ClusterAdminService implements ClusterAdmin {
         this.loopback = loopback;
         this.collector = collector;
         this.directory = directory;
-        this.movers = movers;
+        this.mover = new ReplicaMover(cluster, balancer, collector);
         this.removals = new NodeRemovalHandler(cluster, collector, contents, groups.nodeId());
         this.replacements = new NodeReplacementHandler(cluster, collector, contents);
         this.rebalances = new LeaderRebalanceHandler(cluster, collector, balancer);
-        this.replicaMoves = new ReplicaMoveHandler(collector, movers);
+        this.replicaMoves = new ReplicaMoveHandler(collector, mover);
     }
 
     @Override
@@ -84,7 +83,7 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     private ClusterJson overview(ClusterStatusSnapshot now) {
         return new ClusterOverview(now, cluster.members().byNode(), directory)
-                .toJson(groups.clusterId(), placement.placement().level(), movers.of(now));
+                .toJson(groups.clusterId(), placement.placement().level(), mover);
     }
 
     @Override

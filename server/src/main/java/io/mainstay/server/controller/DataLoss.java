@@ -36,19 +36,13 @@ record DataLoss(List<String> messages) {
             messages.add(
                     "Data groups that are on no other node will be lost, with all their contents: %s."
                             .formatted(GroupContents.abbreviate(groups, MAX_LISTED)));
-        } else if (!now.reports().containsKey(node)
-                && now.groups().values().stream().noneMatch(RaftGroupReport::isDataGroup)) {
-            // If no node reports a data group, the data groups are on the unreachable node.
-            messages.add(
-                    "The data of its queues, topics and transactions is on no other node and will be lost.");
         }
         return new DataLoss(messages).withMajoritiesOf(List.copyOf(recoverable), contents);
     }
 
     /// Whether a group with one replica is in the middle of a move, and the other voter responds.
     private static boolean hasOtherVoter(ClusterStatusSnapshot now, int id, int node) {
-        return now.isPlacedPerGroup()
-                && now.groups().get(id) instanceof RaftGroupReport group
+        return now.groups().get(id) instanceof RaftGroupReport group
                 && group.voters().stream()
                         .anyMatch(voter -> voter != node && now.reports().containsKey(voter));
     }
@@ -56,7 +50,7 @@ record DataLoss(List<String> messages) {
     /// Returns the loss if the node stays until its data groups have moved.
     static DataLoss afterMoves(ClusterStatusSnapshot now, int node, GroupContents contents) {
         List<String> messages = describe(contents.pinnedTo(node));
-        if (!messages.isEmpty() && now.isPlacedPerGroup() && !now.groupsOnlyOn(node).isEmpty()) {
+        if (!messages.isEmpty() && !now.groupsOnlyOn(node).isEmpty()) {
             messages.add(
                     "If it fails before its other single-replica queues and partitions have moved, they are lost too.");
         }

@@ -17,11 +17,6 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
         return snapshot.groups().values().stream().filter(RaftGroupReport::isDataGroup).toList();
     }
 
-    /// Returns the number of data groups.
-    int groupCount() {
-        return dataGroups().size();
-    }
-
     /// Returns the number of data groups in which a node is a voter.
     long voterGroupCount(int node) {
         return dataGroups().stream().filter(group -> group.voters().contains(node)).count();
@@ -54,36 +49,12 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
                 : snapshot.hasDataReplicas(node);
     }
 
-    /// Returns the highest number of wanted replicas among the groups on a node; 0 below format
-    /// level 5.
+    /// Returns the highest number of wanted replicas among the groups on a node.
     int maxReplicas(int node) {
         return snapshot.intent().values().stream()
                 .filter(group -> group.isActive() && group.hosts().contains(node))
                 .mapToInt(group -> group.replicas().size())
                 .max()
                 .orElse(0);
-    }
-
-    /// Whether a node is a voter in every data group.
-    boolean isVoterInAll(int node) {
-        return voterGroupCount(node) == dataGroups().size();
-    }
-
-    /// Whether other nodes have all required replicas and are in sync, so that this node's replicas
-    /// are no longer needed.
-    boolean canRelease(int node) {
-        List<RaftGroupReport> all = dataGroups();
-        return !all.isEmpty()
-                && all.stream()
-                        .allMatch(
-                                group ->
-                                        snapshot.leader(group) >= 0
-                                                && !group.voters().contains(node)
-                                                && group.voters().size() >= VoterPlan.REPLICAS
-                                                && group.voters().stream()
-                                                        .allMatch(
-                                                                voter ->
-                                                                        snapshot.isInSync(
-                                                                                voter, group)));
     }
 }

@@ -35,8 +35,7 @@ public record NodeRemovalPlan(
             GroupContents contents) {
         DataReplicaPlacement placement = new DataReplicaPlacement(now);
         int targets = placement.targets(members, node).size();
-        if (!now.isPlacedPerGroup()
-                || !now.reports().containsKey(node)
+        if (!now.reports().containsKey(node)
                 || !now.hasDataReplicas(node)
                 || targets == 0
                 || !now.canStop(node)) {
@@ -104,7 +103,7 @@ public record NodeRemovalPlan(
                                 remaining,
                                 voters,
                                 voters == 1 ? "is a voter" : "are voters"));
-        if (now.isPlacedPerGroup() && now.hasDataReplicas(node)) {
+        if (now.hasDataReplicas(node)) {
             steps.add("Its data groups lack a replica until another node has rebuilt it.");
         }
         DataLoss loss = DataLoss.withoutMoves(now, node, contents, halted);

@@ -8,7 +8,6 @@ import io.mainstay.server.health.GroupContents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// Describes the effects of replacing a node with another one.
 ///
@@ -61,9 +60,7 @@ record NodeReplacementPlan(
         steps.add(
                 needsNewMachine
                         ? "A new machine joins with the next invitation."
-                        : now.isPlacedPerGroup()
-                                ? "The other nodes take its place."
-                                : "%s takes its place.".formatted(describeSpares(now, node)));
+                        : "The other nodes take its place.");
         int leaderCount = now.leaderCount(node);
         if (leaderCount > 0) {
             steps.add(
@@ -71,16 +68,14 @@ record NodeReplacementPlan(
                             .formatted(leaderCount, name));
         }
         steps.add(
-                (now.isPlacedPerGroup()
-                                ? "Its %d data replicas are rebuilt elsewhere. Until they have caught up, "
-                                        .formatted(placement.voterGroupCount(node))
-                                : "The new node acquires replicas of all data. Until it has caught up, ")
+                "Its %d data replicas are rebuilt elsewhere. Until they have caught up, "
+                                .formatted(placement.voterGroupCount(node))
                         + (now.reports().containsKey(node)
                                 ? "%s keeps its replicas and remains a voter in %d raft groups."
                                         .formatted(name, voterGroupCount(now, node))
                                 : "no other node may be lost."));
         DataLoss loss =
-                now.isPlacedPerGroup() && !now.reports().containsKey(node)
+                !now.reports().containsKey(node)
                         ? DataLoss.withoutMoves(now, node, contents, List.of())
                         : DataLoss.afterMoves(now, node, contents);
         steps.addAll(loss.messages());
@@ -94,16 +89,6 @@ record NodeReplacementPlan(
         return now.groups().values().stream()
                 .filter(group -> group.voters().contains(node))
                 .count();
-    }
-
-    /// Names the nodes that have no data replicas yet.
-    private static String describeSpares(ClusterStatusSnapshot now, int node) {
-        String spares =
-                now.names().keySet().stream()
-                        .filter(each -> each != node && !now.hasDataReplicas(each))
-                        .map(now::name)
-                        .collect(Collectors.joining(" or "));
-        return spares.isEmpty() ? "One of the other nodes" : spares;
     }
 
     private static NodeReplacementPlan rejected(String reason) {

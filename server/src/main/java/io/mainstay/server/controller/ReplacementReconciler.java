@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Completes node replacements: removes a replaced node once nothing depends on it. [VoterPlan]
-/// chooses the voters, and the [ReplicaMover] moves the data replicas. Confined to one thread.
+/// chooses the voters, and the placement controller moves the data replicas. Confined to one thread.
 public final class ReplacementReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementReconciler.class);

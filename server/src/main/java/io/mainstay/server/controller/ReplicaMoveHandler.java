@@ -20,17 +20,15 @@ import java.util.concurrent.CompletionStage;
 final class ReplicaMoveHandler {
 
     private final ClusterStatusCollector collector;
-    private final ReplicaMovers movers;
+    private final ReplicaMover mover;
 
-    ReplicaMoveHandler(ClusterStatusCollector collector, ReplicaMovers movers) {
+    ReplicaMoveHandler(ClusterStatusCollector collector, ReplicaMover mover) {
         this.collector = collector;
-        this.movers = movers;
+        this.mover = mover;
     }
 
     CompletionStage<ReplicaPlanJson> plan(String from, String to) {
-        return collector
-                .collect()
-                .thenApply(now -> toJson(now, movers.of(now).plan(now, from, to)));
+        return collector.collect().thenApply(now -> toJson(now, mover.plan(now, from, to)));
     }
 
     private ReplicaPlanJson toJson(ClusterStatusSnapshot now, ReplicaMovePlan plan) {
@@ -43,7 +41,7 @@ final class ReplicaMoveHandler {
                             move.to(),
                             move.to() == ANY_NODE ? "the other nodes" : now.name(move.to()),
                             move.reason(),
-                            movers.of(now).steps(now, move)));
+                            mover.steps(now, move)));
         }
         List<NodeCapacityJson> nodes = new ArrayList<>();
         for (int node : now.reports().keySet()) {
@@ -65,15 +63,14 @@ final class ReplicaMoveHandler {
                 .collect()
                 .thenCompose(
                         now -> {
-                            ReplicaMovePlan plan = movers.of(now).plan(now, from, to);
+                            ReplicaMovePlan plan = mover.plan(now, from, to);
                             if (!plan.problem().isEmpty() || plan.moves().isEmpty()) {
                                 throw new IllegalStateException(
                                         plan.moves().isEmpty() && plan.problem().isEmpty()
                                                 ? "The replicas are already well placed."
                                                 : plan.problem());
                             }
-                            return movers.of(now)
-                                    .start(plan.moves().getFirst())
+                            return mover.start(plan.moves().getFirst())
                                     .thenApply(_ -> toJson(now, plan));
                         });
     }
@@ -84,8 +81,7 @@ final class ReplicaMoveHandler {
                 .thenCompose(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), from);
-                            return movers.of(now)
-                                    .cancel(now, nodeId)
+                            return mover.cancel(now, nodeId)
                                     .thenApply(_ -> new NodeNumberJson(nodeId));
                         });
     }

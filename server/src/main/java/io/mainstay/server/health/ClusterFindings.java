@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -46,17 +45,14 @@ public final class ClusterFindings {
 
     private final HealthChecks checks;
     private final PeerRpc rpc;
-    private final BooleanSupplier maySend;
     private final Clock clock;
     private final Map<Integer, Report> remote = new ConcurrentSkipListMap<>();
     private volatile List<HealthFinding> local = List.of();
     private boolean hadFindings;
 
-    /// @param maySend whether the format level guarantees that all nodes accept findings
-    public ClusterFindings(HealthChecks checks, PeerRpc rpc, BooleanSupplier maySend, Clock clock) {
+    public ClusterFindings(HealthChecks checks, PeerRpc rpc, Clock clock) {
         this.checks = checks;
         this.rpc = rpc;
-        this.maySend = maySend;
         this.clock = clock;
         rpc.serve(
                 REPORT,
@@ -74,7 +70,7 @@ public final class ClusterFindings {
         List<HealthFinding> all =
                 Stream.concat(nodeProblems.stream().map(HealthFinding::ofNode), local.stream())
                         .toList();
-        if ((hadFindings || !all.isEmpty()) && maySend.getAsBoolean()) {
+        if (hadFindings || !all.isEmpty()) {
             rpc.transport().others().forEach(node -> rpc.call(node, REPORT, all, _ -> {}));
         }
         hadFindings = !all.isEmpty();

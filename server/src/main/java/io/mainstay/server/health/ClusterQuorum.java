@@ -46,9 +46,7 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
     /// Returns the data groups without a quorum in which a node that is down may vote. Empty if the
     /// node responds, or if the cluster itself needs it.
     List<Integer> dataGroupsHaltedBy(int node) {
-        if (snapshot.reports().containsKey(node)
-                || !snapshot.isPlacedPerGroup()
-                || nonDataFaultTolerance() < 0) {
+        if (snapshot.reports().containsKey(node) || nonDataFaultTolerance() < 0) {
             return List.of();
         }
         return haltedGroups().stream()

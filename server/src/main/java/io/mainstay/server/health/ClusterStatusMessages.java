@@ -70,14 +70,8 @@ public final class ClusterStatusMessages {
                     .formatted(first);
         }
         int nonDataTolerance = quorum.nonDataFaultTolerance();
-        if (tolerance == 0 && snapshot.isPlacedPerGroup()) {
-            return describeDispensable();
-        }
         if (tolerance == 0) {
-            return "%s may be lost at this moment: %s."
-                    .formatted(
-                            nonDataTolerance > 0 ? "No node with data replicas" : "No node",
-                            describeUnavailable());
+            return describeDispensable();
         }
         return (tolerance == 1
                         ? "Any one node may be lost%s."

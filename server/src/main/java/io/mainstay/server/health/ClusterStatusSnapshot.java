@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /// @param capacities each node's capacity for data replicas
 /// @param caughtUp the replicas that lagged in `reports` but caught up shortly afterwards
 /// @param impairments the impairments of the nodes that have any
-/// @param intent the intended placement of each data group, by id; empty below format level 5
+/// @param intent the intended placement of each data group, by id
 /// @param groups each raft group in use, by id, as reported by its leader, or else by its most
 ///     current replica. A data group whose nodes are all down appears with the voters of its intent
 public record ClusterStatusSnapshot(
@@ -83,11 +83,6 @@ public record ClusterStatusSnapshot(
                 impairments,
                 dataGroups,
                 mergeReports(reports, dataGroups));
-    }
-
-    /// Whether each data group has its own set of nodes. Otherwise three nodes host all of them.
-    public boolean isPlacedPerGroup() {
-        return !intent.isEmpty();
     }
 
     static ClusterStatusSnapshot of(
@@ -323,9 +318,8 @@ public record ClusterStatusSnapshot(
         boolean fullyRedundant =
                 names.size() <= 2 && !quorum.hasRemovedVoter() || quorum.faultTolerance() > 0;
         boolean lacksReplicas =
-                isPlacedPerGroup()
-                        && (hasUnderReplicatedDataGroups()
-                                || quorum.hasUnreplicatedDataGroups() && canReplicate());
+                hasUnderReplicatedDataGroups()
+                        || quorum.hasUnreplicatedDataGroups() && canReplicate();
         return complete
                         && fullyRedundant
                         && !lacksReplicas

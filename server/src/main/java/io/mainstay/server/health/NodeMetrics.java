@@ -77,10 +77,6 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
         WebServer.registerLimits(limits);
         GrpcServer.registerLimits(limits);
         limits.memory(memory);
-        FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
-                .description("Bytes of old messages rewritten to free journal segments")
-                .baseUnit("bytes")
-                .register(meters);
         groups.addReplicaListener(
                 new ReplicaListener() {
                     @Override

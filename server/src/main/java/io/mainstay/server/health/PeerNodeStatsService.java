@@ -4,8 +4,6 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.kernel.cluster.ClusterMember;
-import io.mainstay.kernel.cluster.PlacementMachine;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
@@ -63,9 +61,7 @@ public final class PeerNodeStatsService implements PeerNodeStats {
 
     @Override
     public CompletableFuture<List<Member>> members() {
-        if (rpc.transport().others().isEmpty()
-                || core.services().get(PlacementMachine.class).placement().level()
-                        < FormatLevel.V0_3) {
+        if (rpc.transport().others().isEmpty()) {
             return CompletableFuture.completedFuture(membersWith(Map.of()));
         }
         CompletableFuture<RpcResponses<Usage>> responses = new CompletableFuture<>();

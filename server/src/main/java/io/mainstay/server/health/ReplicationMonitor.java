@@ -38,7 +38,7 @@ public record ReplicationMonitor(
 
     /// See [ClusterStatusSnapshot#intent].
     public Map<Integer, DataGroup> intent() {
-        return directory.isShared() ? dataGroups.get().byId() : Map.of();
+        return dataGroups.get().byId();
     }
 
     /// Whether this monitor checks the group's quorum. If not, only a local replica can tell.

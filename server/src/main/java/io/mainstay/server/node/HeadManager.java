@@ -10,8 +10,7 @@ import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.server.config.ConfigOrigin;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.controller.DataListeners;
-import io.mainstay.server.directory.NewDirectoryMarker;
+import io.mainstay.server.upgrade.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,9 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/// Starts a node's heads (protocol listeners) and lists their endpoints. Below format level 5, the
-/// heads that need data replicas open and close when the node gains and loses those. Thread-safe.
-final class HeadManager implements NodeHeads, DataListeners {
+/// Starts a node's heads (protocol listeners) and lists their endpoints. Thread-safe.
+final class HeadManager implements NodeHeads {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
 
@@ -45,20 +43,14 @@ final class HeadManager implements NodeHeads, DataListeners {
 
     // The following fields are guarded by this object.
 
-    private final List<HeadFactory> dataFactories = new ArrayList<>();
-    private final List<Head> dataHeads = new ArrayList<>();
     private final List<Head> addedHeads = new ArrayList<>();
     private final List<HeadFactory> deferredFactories = new ArrayList<>();
     private boolean defersConfiguration;
-
-    /// The subset of `dataFactories` whose heads are not started.
-    private final List<HeadFactory> closedFactories = new ArrayList<>();
 
     /// Null until the first start is complete, and once the node is stopping.
     private @Nullable HeadContext context;
 
     private final List<Consumer<Map<String, String>>> watchers = new ArrayList<>();
-    private String loggedFailure = "";
 
     HeadManager(NodeConfig config) {
         factories = config.modules().heads();
@@ -104,11 +96,9 @@ final class HeadManager implements NodeHeads, DataListeners {
 
     /// Starts the enabled heads, one after the other.
     ///
-    /// @param servesData whether this node can serve queues, topics and transactions
     /// @param parts receives what stops the heads
     /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
-    synchronized void start(HeadContext headContext, boolean servesData, CloseableStack parts)
-            throws IOException {
+    synchronized void start(HeadContext headContext, CloseableStack parts) throws IOException {
         for (HeadFactory factory : factories) {
             factory.prepare(headContext);
         }
@@ -130,17 +120,7 @@ final class HeadManager implements NodeHeads, DataListeners {
                 deferredFactories.add(factory);
                 continue;
             }
-            if (factory.requiresDataReplica()) {
-                dataFactories.add(factory);
-            }
-            if (factory.requiresDataReplica() && !servesData) {
-                closedFactories.add(factory);
-                LOG.info(
-                        "Not serving {} on this node: the data replicas that it needs are on other nodes",
-                        factory.ports().getFirst().description());
-            } else {
-                start(factory, headContext).ifPresent(head -> parts.add(() -> stop(head)));
-            }
+            start(factory, headContext).ifPresent(head -> parts.add(() -> stop(head)));
         }
         context = headContext;
         parts.add(this::onStopping);
@@ -163,9 +143,6 @@ final class HeadManager implements NodeHeads, DataListeners {
         try {
             Head head = factory.start(headContext);
             running.add(new Started(factory, head));
-            if (factory.requiresDataReplica()) {
-                dataHeads.add(head);
-            }
             return Optional.of(head);
         } catch (PortUnavailableException unavailable) {
             PortUnavailableException inUse = unavailable.withLikelyOwner(factories);
@@ -182,9 +159,8 @@ final class HeadManager implements NodeHeads, DataListeners {
     ///
     /// @throws IOException with a user-facing message
     synchronized void add(HeadFactory factory, SettingValues settings) throws IOException {
-        if (context == null || closedFactories.contains(factory)) {
-            throw new IOException(
-                    "the node is stopping, or lacks the data replicas for this listener");
+        if (context == null) {
+            throw new IOException("the node is stopping");
         }
         HeadContext changed = context.withSettings(settings);
         try {
@@ -213,61 +189,9 @@ final class HeadManager implements NodeHeads, DataListeners {
         listener.accept(addresses());
     }
 
-    @Override
-    public synchronized boolean areOpen() {
-        return closedFactories.isEmpty();
-    }
-
-    /// A head that fails to start does not keep the others from starting.
-    @Override
-    public synchronized void open() {
-        HeadContext started = context;
-        if (started == null) {
-            return;
-        }
-        IOException failure = null;
-        for (HeadFactory factory : List.copyOf(closedFactories)) {
-            try {
-                start(factory, started)
-                        .ifPresent(
-                                head ->
-                                        LOG.info(
-                                                "Now serving {}",
-                                                factory.ports().getFirst().description()));
-                closedFactories.remove(factory);
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-        watchers.forEach(watcher -> watcher.accept(addresses()));
-        if (failure != null && !failure.toString().equals(loggedFailure)) {
-            LOG.error(
-                    "Cannot open a listener for the data replicas of this node; retrying: {}",
-                    failure.getMessage());
-        }
-        loggedFailure = failure == null ? "" : failure.toString();
-    }
-
-    @Override
-    public synchronized void close() {
-        if (closedFactories.size() < dataFactories.size()) {
-            LOG.info("Closing the listeners that need data replicas: other nodes have all of them");
-            stopDataHeads();
-            watchers.forEach(watcher -> watcher.accept(addresses()));
-        }
-    }
-
     private synchronized void onStopping() {
         context = null;
         addedHeads.reversed().forEach(this::stop);
-        stopDataHeads();
-    }
-
-    private void stopDataHeads() {
-        closedFactories.clear();
-        closedFactories.addAll(dataFactories);
-        dataHeads.reversed().forEach(this::stop);
-        dataHeads.clear();
     }
 
     List<Endpoint> endpoints() {

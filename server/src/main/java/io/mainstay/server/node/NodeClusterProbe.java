@@ -15,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// @param watermarkBytes the free space below which a node rejects writes
 record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long watermarkBytes)
         implements ClusterProbe {
-    @Override
-    public boolean isPlacementEnabled() {
-        return directory.isShared();
-    }
 
     @Override
     public ClusterMembers members() {

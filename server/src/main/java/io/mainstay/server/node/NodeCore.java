@@ -22,7 +22,6 @@ import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -56,16 +55,14 @@ import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.RoleSettings;
-import io.mainstay.server.controller.ReplicaMovers;
-import io.mainstay.server.directory.DirectoryFormatMarker;
-import io.mainstay.server.directory.NewDirectoryMarker;
 import io.mainstay.server.directory.RestoreMarker;
 import io.mainstay.server.health.MonitoredNode;
 import io.mainstay.server.objectstore.NodeTiering;
+import io.mainstay.server.upgrade.DirectoryFormatMarker;
+import io.mainstay.server.upgrade.FormatLevelRaiser;
+import io.mainstay.server.upgrade.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -100,7 +97,6 @@ public record NodeCore(
         implements MonitoredNode, AutoCloseable {
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
-    private static final Logger LOG = LoggerFactory.getLogger(NodeCore.class);
     private static final int DEFAULT_PEER_PORT = 7000;
     private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -257,17 +253,10 @@ public record NodeCore(
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
         services.register(DataGroupsMachine.class, dataGroups);
         cluster.machine().setDataGroups(dataGroups::applied);
-        cluster.setFormatLevel(() -> placement.placement().level());
-        cluster.setPlacementIntent(
-                () ->
-                        placement.placement().level() >= FormatLevel.V0_3
-                                ? Optional.of(dataGroups.view())
-                                : Optional.empty());
+        cluster.setPlacementIntent(dataGroups::view);
         boolean isNew =
                 RaftGroups.hasBootstrapped(platform) == null && effectiveConfig.joinInfo() == null;
-        parts.add(
-                new NodeTiering(
-                        config.values(), platform, () -> placement.placement().level(), services));
+        parts.add(new NodeTiering(config.values(), platform, services));
         TieredStorage tiers = services.get(TieredStorage.class);
         KeyspaceGroupMachine keyspaceGroup = new KeyspaceGroupMachine();
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
@@ -300,24 +289,15 @@ public record NodeCore(
                 new KeyspaceGroupProvisioner(
                         groups, keyspaceGroup, node -> cluster.members().directoryOf(node)));
         groups.setReplicaHints(group -> dataGroups.view().hostsOf(group));
-        if (!isNew) {
-            // Until `meta` is replayed its level may be too low for the state of the other groups.
-            groups.limitMetaFormatLevel(
-                    () -> Math.max(FormatLevel.TOOLS, placement.placement().level()));
-        }
         parts.add(groups);
-        clock.time().allowStepsWhile(() -> placement.placement().level() >= FormatLevel.V0_4);
+        if (startsDomains) {
+            groups.segments().requireRoomToConvert();
+        }
         parts.add(clock);
         clock.start(cluster.calls(), cluster::peerIds, groups.meta());
         cluster.connect(groups);
         groups.setCommitDelay(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
-        groups.segments()
-                .stores()
-                .enableWhen(() -> placement.placement().level() >= FormatLevel.V0_3);
-        groups.segments()
-                .stores()
-                .enableLinksWhen(() -> placement.placement().level() >= FormatLevel.V0_4);
         groups.segments()
                 .configureScrub(
                         config.values().number("disk.scrub-bytes-per-second"),
@@ -363,13 +343,9 @@ public record NodeCore(
                 isNew
                         ? Math.max(1, config.values().intValue("cluster.min-replication-factor"))
                         : 0);
-        if (cluster.members().byNode().size() < 2) {
-            raiseFormatLevel(groups.meta(), placement);
-        }
-        groups.limitFormatLevel(() -> placement.placement().level());
-        if (config.values().isOn("cluster.replicas")) {
-            ReplicaMovers.acquireInitialReplicas(cluster, groups, placement);
-        }
+        progress.step("raising the format level");
+        new FormatLevelRaiser(cluster, groups.meta(), placement, VersionCommand.version()).raise();
+        groups.limitFormatLevel(placement::formatLevel);
         services.register(ClusterManager.class, cluster);
         services.register(PlacementMachine.class, placement);
         services.register(
@@ -385,8 +361,7 @@ public record NodeCore(
                         services.get(PeerRpc.class),
                         platform.clock(),
                         platform.disk(),
-                        cluster::isReachable,
-                        () -> placement.placement().level() >= FormatLevel.V0_3);
+                        cluster::isReachable);
         groups.addReplicaListener(directory);
         services.register(GroupDirectory.class, directory);
         registerPlacementService(config, directory);
@@ -400,12 +375,8 @@ public record NodeCore(
         services.register(TimerService.class, runtime.timers());
         runtime.every(ServiceRuntime.TICK, services.get(MemoryTree.class)::maintain);
         runtime.every(ServiceRuntime.TICK, directory::tick);
-        runtime.useDirectory(directory);
-        ClusterClock clusterClock =
-                new ClusterClock(
-                        platform.clock(),
-                        services.get(PeerRpc.class),
-                        () -> placement.placement().level() >= FormatLevel.V0_3);
+        runtime.useDirectory(directory::leader);
+        ClusterClock clusterClock = new ClusterClock(platform.clock(), services.get(PeerRpc.class));
         runtime.every(ServiceRuntime.TICK, clusterClock::tick);
         services.register(ClusterClock.class, clusterClock);
         DirectoryFormatMarker marker =
@@ -511,24 +482,6 @@ public record NodeCore(
             }
         } catch (ExecutionException | TimeoutException e) {
             throw new NodeStartException("Cluster bootstrap failed: " + e, e);
-        }
-    }
-
-    /// Raises a standalone node to its release's newest format at its first start. A downgrade then
-    /// needs a backup.
-    private static void raiseFormatLevel(RaftGroup meta, PlacementMachine placement)
-            throws IOException, InterruptedException {
-        if (placement.placement().level() >= FormatLevel.NEWEST) {
-            return;
-        }
-        try {
-            ProposalOutcome outcome =
-                    MetaBootstrap.raiseFormatLevel(
-                                    meta, FormatLevel.NEWEST, VersionCommand.version())
-                            .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            LOG.info("Raising the data directory to format {}: {}", FormatLevel.NEWEST, outcome);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new NodeStartException("Cannot raise the format level: " + e, e);
         }
     }
 

@@ -37,7 +37,6 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -58,7 +57,6 @@ import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.FaultConfirmations;
 import io.mainstay.server.controller.ReplacementReconciler;
-import io.mainstay.server.controller.ReplicaMovers;
 import io.mainstay.server.directory.DataDirectoryDiscarder;
 import io.mainstay.server.health.ClockSkewMonitor;
 import io.mainstay.server.health.ClusterFindings;
@@ -357,16 +355,7 @@ public final class ServerNode implements StartedNode {
                         memory,
                         core.platform().clock());
         services.register(PublishAlarm.class, alarm);
-        ReplicaMovers movers =
-                new ReplicaMovers(
-                        core.cluster(),
-                        core.groups(),
-                        services.get(PlacementMachine.class),
-                        services.get(PlacementService.class),
-                        collector,
-                        config.values().isOn("cluster.replicas"),
-                        heads);
-        startController(config, core, collector, movers);
+        startController(config, core, collector);
         services.register(
                 NodeStatus.class,
                 new NodeStatusProvider(
@@ -414,7 +403,6 @@ public final class ServerNode implements StartedNode {
                         heads::endpoints,
                         metrics,
                         parts::add),
-                movers.servesData(),
                 parts);
         vitals.onStarted();
     }
@@ -464,10 +452,7 @@ public final class ServerNode implements StartedNode {
 
     /// Sets up the cluster operations of the admin API, and the reconciler that carries them out.
     private void startController(
-            NodeConfig config,
-            NodeCore core,
-            ClusterStatusCollector collector,
-            ReplicaMovers movers) {
+            NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
         GroupContents contents = GroupContents.of(services);
@@ -488,19 +473,16 @@ public final class ServerNode implements StartedNode {
                         !config.isExposed(),
                         contents,
                         services.get(GroupDirectory.class),
-                        services.get(PlacementService.class),
-                        movers));
+                        services.get(PlacementService.class)));
         ReplacementReconciler replacements =
                 new ReplacementReconciler(core.cluster(), core.groups(), collector, contents);
-        Runnable tick =
-                () -> {
-                    movers.tick();
-                    replacements.tick();
-                };
         parts.add(
                 core.platform()
                         .threads()
-                        .every("mainstay-replacements", ReplacementReconciler.TICK_INTERVAL, tick));
+                        .every(
+                                "mainstay-replacements",
+                                ReplacementReconciler.TICK_INTERVAL,
+                                replacements::tick));
     }
 
     /// Starts scheduled backups if they are configured. Returns a supplier of the last failure
@@ -544,7 +526,6 @@ public final class ServerNode implements StartedNode {
             Supplier<String> clockSkew,
             Supplier<String> backupFailure) {
         TlsKeyFiles tls = config.tls();
-        PlacementMachine placement = core.services().get(PlacementMachine.class);
         return new NodeHealth(
                 core.groups(),
                 core.cluster(),
@@ -556,7 +537,6 @@ public final class ServerNode implements StartedNode {
                 new ClusterFindings(
                         core.services().get(HealthChecks.class),
                         core.services().get(PeerRpc.class),
-                        () -> placement.placement().level() >= FormatLevel.V0_3,
                         core.platform().clock()),
                 config.values().isOn("transactions.pause-outgoing-calls"),
                 clockSkew,

@@ -4,8 +4,6 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.SettingsAdmin;
-import io.mainstay.kernel.cluster.PlacementMachine;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.server.config.ConfigException;
@@ -96,9 +94,6 @@ final class SettingsAdminService implements SettingsAdmin {
     }
 
     private Optional<String> findProblem(Change change) {
-        if (core.services().get(PlacementMachine.class).placement().level() < FormatLevel.V0_3) {
-            return Optional.of("Settings can be stored only after 'mainstay cluster finalize'");
-        }
         return change.settings().entrySet().stream()
                 .flatMap(each -> validate(each.getKey(), each.getValue()).stream())
                 .findFirst();

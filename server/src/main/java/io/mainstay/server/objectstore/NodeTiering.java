@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 
 /// Owns a node's [TieredStorage], its object store client and their threads. Without a store it starts no thread.
 public final class NodeTiering implements AutoCloseable {
@@ -32,11 +31,7 @@ public final class NodeTiering implements AutoCloseable {
     private final Duration holdTime;
 
     /// Registers itself, the [TieredStorage] and any [ObjectStore] as services.
-    public NodeTiering(
-            SettingValues settings,
-            Platform platform,
-            IntSupplier formatLevel,
-            NodeServices services) {
+    public NodeTiering(SettingValues settings, Platform platform, NodeServices services) {
         this.platform = platform;
         this.store = ObjectStoreSettings.open(settings);
         this.services = services;
@@ -47,7 +42,6 @@ public final class NodeTiering implements AutoCloseable {
                         store.orElse(null),
                         ObjectStoreSettings.tierConfig(settings),
                         platform,
-                        formatLevel,
                         reads);
         services.register(NodeTiering.class, this);
         services.register(TieredStorage.class, storage);

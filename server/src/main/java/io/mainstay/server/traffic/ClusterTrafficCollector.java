@@ -9,8 +9,6 @@ import io.mainstay.head.base.traffic.FlowReport;
 import io.mainstay.head.base.traffic.ProtocolReport;
 import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.head.base.traffic.TrafficPage;
-import io.mainstay.kernel.cluster.PlacementMachine;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PagedGather;
 import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /// Reads the [TrafficMonitor] of every node, page by page, and serves this node's. Thread-safe.
 public final class ClusterTrafficCollector implements ClusterTraffic {
@@ -38,18 +35,15 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
 
     private final PeerRpc rpc;
     private final String nodeName;
-    private final BooleanSupplier isFinalized;
 
-    private ClusterTrafficCollector(PeerRpc rpc, String nodeName, BooleanSupplier isFinalized) {
+    private ClusterTrafficCollector(PeerRpc rpc, String nodeName) {
         this.rpc = rpc;
         this.nodeName = nodeName;
-        this.isFinalized = isFinalized;
     }
 
     /// Registers the [TrafficMonitor] and the [ClusterTraffic] of a node.
     public static void start(NodeServices services, String nodeName, TrafficMonitor monitor) {
         PeerRpc rpc = services.get(PeerRpc.class);
-        PlacementMachine placement = services.get(PlacementMachine.class);
         rpc.serve(TrafficRpc.PROTOCOLS, (_, _, done) -> done.accept(monitor.protocols()));
         rpc.serve(
                 TrafficRpc.CONNECTIONS,
@@ -64,10 +58,7 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
                 (_, page, done) -> done.accept(monitor.flows(page.scope(), page.cursor())));
         services.get(ServiceRuntime.class).every(TrafficMonitor.SAMPLE_INTERVAL, monitor::sample);
         services.register(TrafficMonitor.class, monitor);
-        services.register(
-                ClusterTraffic.class,
-                new ClusterTrafficCollector(
-                        rpc, nodeName, () -> placement.placement().level() >= FormatLevel.V0_3));
+        services.register(ClusterTraffic.class, new ClusterTrafficCollector(rpc, nodeName));
     }
 
     @Override
@@ -95,11 +86,6 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
             RpcMethod<PageRequest, TrafficPage<T>> method, PageRequest first) {
         List<Integer> nodes = new ArrayList<>(new TreeSet<>(rpc.transport().others()));
         Reports<T> reports = new Reports<>(new TreeMap<>(), new ArrayList<>());
-        if (!nodes.isEmpty() && !isFinalized.getAsBoolean()) {
-            nodes.clear();
-            reports.warnings()
-                    .add("Traffic of other nodes is missing until 'mainstay cluster finalize'.");
-        }
         nodes.add(rpc.transport().self());
         int maxItems = MAX_ITEMS / nodes.size();
         PagedGather<PageRequest, TrafficPage<T>> gather =

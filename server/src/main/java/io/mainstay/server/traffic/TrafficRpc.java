@@ -8,7 +8,7 @@ import io.mainstay.head.base.traffic.ProtocolReport;
 import io.mainstay.head.base.traffic.TrafficPage;
 import io.mainstay.kernel.rpc.RpcMethod;
 
-/// The requests with which a node reads the traffic of another. Format level 5.
+/// The requests with which a node reads the traffic of another.
 final class TrafficRpc {
 
     /// @param scope the protocol of connections, or the namespace of flows

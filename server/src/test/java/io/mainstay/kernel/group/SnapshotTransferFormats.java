@@ -51,6 +51,9 @@ public final class SnapshotTransferFormats {
     /// The bytes of a block that precede its only payload.
     private static final int TABLE_BYTES = 24;
 
+    /// The type of the released samples, whose layout the other range requests share.
+    private static final byte RETIRED_RANGE_REQUEST = 2;
+
     private SnapshotTransferFormats() {}
 
     private record Header(int group, long offset, int epoch) {}
@@ -77,8 +80,14 @@ public final class SnapshotTransferFormats {
         ByteBuffer bytes =
                 switch (request) {
                     case Bodies r ->
-                            SnapshotServer.payloadsRequest(
-                                    group, snapshot, r.from(), r.to(), r.span(), r.maxBytes());
+                            SnapshotServer.rangeRequest(
+                                    RETIRED_RANGE_REQUEST,
+                                    group,
+                                    snapshot,
+                                    r.from(),
+                                    r.to(),
+                                    r.span(),
+                                    r.maxBytes());
                     case ListFiles _ ->
                             SnapshotServer.requestHeader(SnapshotServer.FILES, group, snapshot, 0);
                     case ReadFile r ->
@@ -91,7 +100,7 @@ public final class SnapshotTransferFormats {
         byte kind = in.get();
         Header header = new Header(in.getInt(), in.getLong(), in.getInt());
         return switch (kind) {
-            case SnapshotServer.PAYLOADS ->
+            case RETIRED_RANGE_REQUEST ->
                     new Bodies(header, in.getLong(), in.getLong(), in.getLong(), in.getInt());
             case SnapshotServer.FILES -> new ListFiles(header);
             case SnapshotServer.FILE -> {
@@ -103,7 +112,7 @@ public final class SnapshotTransferFormats {
     }
 
     private static ByteBuffer encode(Block block) {
-        PayloadBlock.Builder builder = new PayloadBlock.Builder(block.address());
+        PayloadBlock.Builder builder = new PayloadBlock.Builder();
         builder.add(block.address(), block.body().duplicate());
         return PayloadTransferRange.encodeResponse(block.reached(), builder, block.decidedAt());
     }

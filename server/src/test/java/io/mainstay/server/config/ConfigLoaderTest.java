@@ -141,9 +141,7 @@ class ConfigLoaderTest {
         Path latin = directory.resolve("latin.yaml");
         Files.write(latin, "http.port: 1\nnode.id: köln\n".getBytes(ISO_8859_1));
         assertThat(rejected(latin, Map.of()))
-                .hasMessage(
-                        latin
-                                + ":2: the text is not UTF-8: save the file as UTF-8");
+                .hasMessage(latin + ":2: the text is not UTF-8: save the file as UTF-8");
 
         Path utf16 = directory.resolve("utf16.yaml");
         Files.write(utf16, "http.port: 1\n".getBytes(UTF_16LE));

@@ -235,15 +235,15 @@ class PerGroupPlansTest {
     @Test
     void nodeIsEmptiedOnlyIfEnoughOthersRemain() {
         intent.put(4, DataGroup.settled(4, 5, NODES.subList(0, 5), 1));
-        assertThat(PerGroupMover.evacuation(without(), members, 1, 6).moves()).hasSize(1);
-        assertThat(PerGroupMover.evacuation(without(), members, 1, 1).moves()).isEmpty();
-        assertThat(PerGroupMover.evacuation(without(), members.subList(0, 5), 1, 2).problem())
+        assertThat(ReplicaMover.evacuation(without(), members, 1, 6).moves()).hasSize(1);
+        assertThat(ReplicaMover.evacuation(without(), members, 1, 1).moves()).isEmpty();
+        assertThat(ReplicaMover.evacuation(without(), members.subList(0, 5), 1, 2).problem())
                 .contains("need 5 other nodes");
     }
 
     @Test
     void targetThatDoesNotRespondIsNamedInTheRejection() {
-        ReplicaMovePlan plan = PerGroupMover.evacuation(without(6), members, 1, 6);
+        ReplicaMovePlan plan = ReplicaMover.evacuation(without(6), members, 1, 6);
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.problem()).contains(without(6).name(6) + " did not respond");
     }

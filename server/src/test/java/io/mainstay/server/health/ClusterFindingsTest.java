@@ -25,7 +25,6 @@ class ClusterFindingsTest {
     private final List<String> stuck = new ArrayList<>();
     private long nowNanos;
     private int sent;
-    private boolean isFinalized = true;
     private final Clock clock =
             new Clock() {
                 @Override
@@ -68,7 +67,7 @@ class ClusterFindingsTest {
                         handlers.put(id, handler);
                     }
                 };
-        return new ClusterFindings(checks, new PeerRpc(transport), () -> isFinalized, clock);
+        return new ClusterFindings(checks, new PeerRpc(transport), clock);
     }
 
     @Test
@@ -97,10 +96,8 @@ class ClusterFindingsTest {
     }
 
     @Test
-    void nothingIsSentWhileHealthyOrBeforeFinalize() {
+    void nothingIsSentWhileHealthy() {
         second.tick(List.of());
-        isFinalized = false;
-        first.tick(List.of());
         assertThat(sent).isZero();
     }
 }

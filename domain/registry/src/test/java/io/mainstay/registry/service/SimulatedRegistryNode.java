@@ -9,7 +9,6 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
-import io.mainstay.kernel.runtime.LeaderDirectory;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
@@ -80,18 +79,7 @@ final class SimulatedRegistryNode {
 
     private void serve(PeerRpc rpc, Supplier<DataGroups> intent, IntUnaryOperator leaders) {
         ServiceRuntime runtime = host.startRuntime(rpc, group -> group);
-        runtime.useDirectory(
-                new LeaderDirectory() {
-                    @Override
-                    public boolean isShared() {
-                        return true;
-                    }
-
-                    @Override
-                    public int leader(int group) {
-                        return leaders.applyAsInt(group);
-                    }
-                });
+        runtime.useDirectory(leaders);
         var pool =
                 new ShardContext.ShardPool() {
                     @Override

@@ -180,7 +180,7 @@ class PopSimulationTest {
                 loop = host.eventLoop(100_000);
                 PeerRpc rpc = new PeerRpc(links.link(host));
                 ServiceRuntime runtime = host.startRuntime(rpc, group -> group);
-                var clusterClock = new ClusterClock(host.platform().clock(), rpc, () -> true);
+                var clusterClock = new ClusterClock(host.platform().clock(), rpc);
                 runtime.every(ServiceRuntime.TICK, clusterClock::tick);
                 consumers =
                         new PopConsumers(

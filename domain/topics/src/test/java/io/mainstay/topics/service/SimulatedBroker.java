@@ -90,8 +90,7 @@ final class SimulatedBroker {
         data.consumerGroups().start(runtime);
         data.producers().start(runtime);
         data.queueLocks().start(runtime);
-        GroupDirectory directory =
-                new GroupDirectory(rpc, real.clock(), real.disk(), _ -> true, () -> true);
+        GroupDirectory directory = new GroupDirectory(rpc, real.clock(), real.disk(), _ -> true);
         host.groups().addReplicaListener(directory);
         host.every(100 * MS, directory::tick);
         BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
@@ -116,7 +115,7 @@ final class SimulatedBroker {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
-        clusterClock = new ClusterClock(real.clock(), rpc, () -> true);
+        clusterClock = new ClusterClock(real.clock(), rpc);
         held =
                 new HeldRecordService(
                         topicStore,

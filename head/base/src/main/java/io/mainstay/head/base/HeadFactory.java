@@ -141,12 +141,6 @@ public interface HeadFactory {
         return false;
     }
 
-    /// Returns whether the head's clients need topics or transactions. Such a head does not listen
-    /// on a node without replicas of them.
-    default boolean requiresDataReplica() {
-        return false;
-    }
-
     /// Registers the services that this head provides to other heads. Called before any head
     /// starts, even if this one is disabled.
     ///

@@ -128,11 +128,6 @@ public final class KafkaHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean requiresDataReplica() {
-        return true;
-    }
-
-    @Override
     public Head start(HeadContext context) throws IOException {
         SettingValues values = context.settings();
         KafkaConfig config =

@@ -10,11 +10,7 @@ import io.mainstay.kernel.group.log.CommittedBatches;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.LivePayloads;
-import io.mainstay.kernel.group.payload.PayloadRecord;
-import io.mainstay.kernel.group.payload.PayloadRelocation;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
-import io.mainstay.kernel.group.payload.RelocationSource;
-import io.mainstay.kernel.group.payload.RelocationStep;
 import io.mainstay.kernel.group.proposal.OutcomeListener;
 import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
 import io.mainstay.kernel.group.replica.StateMachineSet;
@@ -49,7 +45,7 @@ import java.util.Map;
 /// of the disk. The exception is [io.mainstay.kernel.group.Durability#LEADER_MEMORY] on a sole
 /// voter: such an entry is applied unsynced unless an earlier entry waits for a sync. Another is a
 /// follower with a full disk, see [RemoteLogTail].
-public final class GroupApplier implements RelocationSource, SealingSource, SnapshotSource {
+public final class GroupApplier implements SealingSource, SnapshotSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
 
@@ -123,7 +119,6 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
                         threads,
                         wake,
                         group.memory());
-        machines.limitFormatLevel(group::maxFormatLevel);
     }
 
     LocalGroup group() {
@@ -533,41 +528,6 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     /// Called when the node stops, on any thread, after the apply thread has stopped.
     public void close() {
         snapshotScheduler.close();
-    }
-
-    @Override
-    public long oldestPayloadPosition(long fallback) {
-        return stopped || group.isFenced() || payloads.segments().isEnabled()
-                ? fallback
-                : payloads.oldestPosition(fallback);
-    }
-
-    @Override
-    public long livePayloadBytes() {
-        return stopped || group.isFenced() ? 0 : machines.livePayloadBytes();
-    }
-
-    @Override
-    public RelocationStep planRelocation(long max) {
-        try {
-            List<PayloadRecord> records = payloads.oldestRecords(nextOffset - 1, max);
-            if (records.isEmpty()) {
-                return RelocationStep.NOT_NOW;
-            }
-            LivePayloads live = livePayloadsIn(records.getFirst().start(), records.getLast().end());
-            if (live.count() > 0) {
-                PayloadRelocation relocation =
-                        new PayloadRelocation(group, payloads, records, live, nextOffset - 1);
-                payloads.onRelocationStarted(relocation);
-                return new RelocationStep.Copy(relocation);
-            }
-            payloads.release(records);
-            group.onPayloadsReleased();
-            return RelocationStep.RELEASED;
-        } catch (RuntimeException | Error e) {
-            group.fence("planning a payload relocation", e);
-            return RelocationStep.NOT_NOW;
-        }
     }
 
     @Override

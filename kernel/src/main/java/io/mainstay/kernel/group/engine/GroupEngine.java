@@ -195,7 +195,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// Whether this engine has work that is blocked on a sync of the journal.
     boolean isWaitingForSync() {
-        return retention.isWaitingForSync() || peers.channel().isWaitingForSync();
+        return retention.isWaitingForSync();
     }
 
     /// Whether this group's records should be synced promptly.

@@ -88,8 +88,7 @@ final class HeldFetchTracker {
                 && request.destination().id() == node
                 && group.log.hasLeaderHighWatermark()
                 && !group.remoteTail.isActive()
-                && !group.logSkipper.isActive()
-                && group.scheduler.outbox().sharesHeartbeats(node)) {
+                && !group.logSkipper.isActive()) {
             sent =
                     new Sent(
                             new HeldFetch(group.id, request.correlationId(), incarnation, -1),

@@ -60,7 +60,7 @@ public final class HostedGroups {
         all.forEach(runner -> runner.group().limitFormatLevel(this::formatLevel));
     }
 
-    int formatLevel() {
+    private int formatLevel() {
         return formatLevel.getAsInt();
     }
 

@@ -225,16 +225,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     @Override
-    public boolean acceptsLargeCommands() {
-        return maxFormatLevel() >= LargeCommands.LEVEL;
-    }
-
-    @Override
-    public boolean acceptsFormatLevel(int level) {
-        return maxFormatLevel() >= level;
-    }
-
-    @Override
     public GroupInfo info() {
         return info;
     }
@@ -284,7 +274,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         return log;
     }
 
-    @Override
+    /// A rebuild replaces the store.
     public JournalPayloadStore currentPayloads() {
         return payloads;
     }

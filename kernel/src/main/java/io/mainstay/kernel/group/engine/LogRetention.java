@@ -162,7 +162,7 @@ final class LogRetention {
         releaseWhenSynced = group.journal.end();
     }
 
-    /// Schedules a journal release after payloads were durably relocated or released. The commands
+    /// Schedules a journal release after payloads were durably sealed. The commands
     /// that released them may have been applied before they were synced.
     private void releasePayloadRecords() {
         if (releaseTo < 0 && group.payloadsReleased.getAndSet(false)) {

@@ -347,10 +347,6 @@ final class PeerChannel implements NetworkChannel {
         snapshotFetcher.reset();
     }
 
-    boolean isWaitingForSync() {
-        return snapshotFetcher.isWaitingForSync();
-    }
-
     /// Handles a request from `node`.
     void onRequest(int node, RaftFrame frame) {
         ApiKeys api = ApiKeys.forId(frame.api());

@@ -1,9 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.JournalSyncPolicy;
-import io.mainstay.kernel.group.payload.PayloadRelocator;
-import io.mainstay.kernel.group.payload.RelocationSource;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.RaftOutbox;
@@ -73,7 +70,6 @@ public final class RaftScheduler {
 
     private final RaftOutbox outbox;
     private final JournalSyncPolicy syncPolicy;
-    private final PayloadRelocator relocator;
     private final RaftSchedulerPool pool;
     private final int shard;
 
@@ -112,7 +108,6 @@ public final class RaftScheduler {
     RaftScheduler(
             RaftSchedulerPool pool,
             int shard,
-            RaftGroupsConfig config,
             Platform platform,
             Journal journal,
             GroupWiring wiring,
@@ -140,14 +135,6 @@ public final class RaftScheduler {
         }
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
         this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
-        this.relocator =
-                new PayloadRelocator(
-                        config,
-                        platform,
-                        journal,
-                        () -> hosted.stream().<RelocationSource>map(GroupRunner::applier).toList(),
-                        pool.livePayloadBytes,
-                        driverSignal::wake);
         this.tickOrder = new GroupTickOrder(hosted, journal, wiring.bulkBytes());
     }
 
@@ -157,10 +144,6 @@ public final class RaftScheduler {
 
     RaftOutbox outbox() {
         return outbox;
-    }
-
-    public PayloadRelocator relocator() {
-        return relocator;
     }
 
     /// Runs a task in the driver's next iteration, and ticks all groups in it.
@@ -313,7 +296,6 @@ public final class RaftScheduler {
         if (!wiring.isStandalone()) {
             wait = Math.min(wait, heartbeats.tick(platform.clock().nanoTime()));
         }
-        relocator.tick();
         pool.segments().tick();
         try {
             flushIfNeeded();
@@ -325,10 +307,7 @@ public final class RaftScheduler {
         if (unreachable) {
             activateAll();
         }
-        groupsWaitForSync =
-                relocator.isWaitingForSync()
-                        || !conditionalTasks.isEmpty()
-                        || anyTicked(GroupEngine::isWaitingForSync);
+        groupsWaitForSync = !conditionalTasks.isEmpty() || anyTicked(GroupEngine::isWaitingForSync);
         driverWaitsForSync = groupsWaitForSync || outbox.hasHeldFrames();
         long untilSync =
                 syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));
@@ -360,7 +339,6 @@ public final class RaftScheduler {
     private void flushIfNeeded() {
         if (journal.hasFailed()
                 || journal.hasReleasedSegments()
-                || relocator.isWaitingForSync()
                 || !conditionalTasks.isEmpty()
                 || anyTicked(engine -> journal.endOf(engine.group().id) > flushedUpTo)) {
             flushedUpTo = journal.end();
@@ -416,7 +394,7 @@ public final class RaftScheduler {
         return false;
     }
 
-    /// Applies entries, but leaves snapshots and relocation to the apply thread, which checks them
+    /// Applies entries, but leaves snapshots to the apply thread, which checks them
     /// once a second.
     private void applyInline() {
         boolean more = false;
@@ -447,7 +425,6 @@ public final class RaftScheduler {
             snapshotTaken =
                     snapshotTaken || !pool.filePin().isPinned() && runner.applier().snapshotIfDue();
         }
-        more |= !pool.filePin().isPinned() && relocator.startIfDue();
         return more || snapshotTaken ? 0 : IDLE_NANOS;
     }
 

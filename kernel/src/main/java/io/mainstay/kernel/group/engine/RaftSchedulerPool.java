@@ -23,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -41,7 +40,6 @@ public final class RaftSchedulerPool {
     private static final int MAX_SLOW_SYNCS = 16;
 
     final WorkSignal syncSignal = new WorkSignal();
-    final AtomicLong livePayloadBytes = new AtomicLong();
     private final WorkSignal preallocateSignal = new WorkSignal();
     private final Platform platform;
     private final Journal journal;
@@ -89,7 +87,6 @@ public final class RaftSchedulerPool {
                         new RaftScheduler(
                                 this,
                                 shard,
-                                config,
                                 platform,
                                 journal,
                                 wiring,

@@ -3,7 +3,6 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
@@ -173,31 +172,15 @@ public final class ReplicaChanger {
         }
     }
 
-    /// Returns the identity with these data replicas.
-    ///
-    /// @throws IOException if a node of the previous release could not open it
-    private NodeIdentity identityWith(int dataGroups, SortedMap<Integer, Uuid> replicas)
-            throws IOException {
-        NodeIdentity changed = factory.identity().withDataReplicas(dataGroups, replicas);
-        if (changed.format() > NodeIdentity.FORMAT && hosted.formatLevel() < FormatLevel.V0_3) {
-            throw new IOException(
-                    "a node hosts all data groups or none until 'mainstay cluster finalize' completes the upgrade");
-        }
-        return changed;
-    }
-
-    private NodeIdentity identityAdding(Set<Integer> groups, int dataGroups, boolean bootstrap)
-            throws IOException {
+    private NodeIdentity identityAdding(Set<Integer> groups, int dataGroups, boolean bootstrap) {
         NodeIdentity before = factory.identity();
         SortedMap<Integer, Uuid> ids = before.hostedDataReplicas();
-        // A leader of the previous release promotes a replica only under its directory's id.
-        // The first replica of a group has no predecessor, and is the initial voter under that
-        // id.
-        boolean hasOwnIds = !bootstrap && hosted.formatLevel() >= FormatLevel.V0_3;
+        // The first replica of a group has no predecessor, and is the initial voter under its
+        // directory's id.
         for (int id : groups) {
-            ids.put(id, hasOwnIds ? before.newReplicaId(platform) : before.directoryId());
+            ids.put(id, bootstrap ? before.directoryId() : before.newReplicaId(platform));
         }
-        return identityWith(dataGroups, ids);
+        return factory.identity().withDataReplicas(dataGroups, ids);
     }
 
     private void store(NodeIdentity changed) throws IOException {
@@ -411,7 +394,8 @@ public final class ReplicaChanger {
                 finish(false);
                 return;
             }
-            NodeIdentity changed = identityWith(factory.identity().dataGroups(), remaining);
+            NodeIdentity changed =
+                    factory.identity().withDataReplicas(factory.identity().dataGroups(), remaining);
             onIoThread(
                     () -> {
                         store(changed);

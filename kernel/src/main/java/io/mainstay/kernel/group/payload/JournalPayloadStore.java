@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
 /// including records that are no longer part of the raft log. Their address ranges do not overlap.
-/// An *address* is a byte position in the concatenation of a raft group's entries. A payload is
-/// *relocated* when compaction copies it to the journal's end.
+/// An *address* is a byte position in the concatenation of a raft group's entries. Releases before
+/// 0.5.0 could *relocate* payloads: copy them to a block at the journal's end.
 ///
 /// Once payloads are in [sealed segments][SegmentStore], their records leave this index.
 ///
@@ -33,8 +33,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// store their own address range. After that the apply thread, the only writer, adds each batch
 /// that it applies. Other threads read through the [PayloadReader].
 public final class JournalPayloadStore implements PayloadStore {
-
-    private static final int MAX_RELOCATED_RECORDS = 4_096;
 
     /// Bytes of newly cached batches that trigger an eviction check.
     private static final long EVICTION_BYTES = 4 << 20;
@@ -73,15 +71,8 @@ public final class JournalPayloadStore implements PayloadStore {
 
     private final PayloadReplay replay;
 
-    /// Blocks received from another replica for a snapshot that is not installed yet.
-    private final ReceivedPayloadBlocks received = new ReceivedPayloadBlocks();
-
-    /// Whether more blocks may arrive. Meanwhile no received block is released and no relocation
-    /// starts.
+    /// Whether another replica's payloads are being fetched.
     private volatile boolean receiving;
-
-    /// The most recently started relocation.
-    private @Nullable PayloadRelocation relocation;
 
     private final CorruptPayloads corrupt = new CorruptPayloads();
     private final PayloadReader reader;
@@ -95,10 +86,6 @@ public final class JournalPayloadStore implements PayloadStore {
     private volatile long snapshotBytes;
 
     private final SegmentStore segments;
-
-    /// The highest liveness offset of any block. A state before this offset may still refer to
-    /// released payloads.
-    private long livenessOffset = -1;
 
     public JournalPayloadStore(
             int group, Journal journal, PayloadCache cache, SegmentStore segments) {
@@ -121,12 +108,9 @@ public final class JournalPayloadStore implements PayloadStore {
                     discardBlocks();
                 }
             }
-            case BODIES -> {
-                PayloadBlock block =
-                        PayloadBlock.replayed(baseOffset, lastOffset, recordEnd, content);
-                replay.onBlock(block);
-                livenessOffset = Math.max(livenessOffset, block.livenessOffset());
-            }
+            case BODIES ->
+                    replay.onBlock(
+                            PayloadBlock.replayed(baseOffset, lastOffset, recordEnd, content));
             case START_AT, ELECTION_STATE, SYNC_MARK, CLEAN_STOP, SEGMENT_END -> {}
         }
     }
@@ -164,7 +148,6 @@ public final class JournalPayloadStore implements PayloadStore {
     private void discardBlocks() {
         replay.discardBlocks();
         corrupt.clear();
-        livenessOffset = -1;
     }
 
     /// Resets the index to a restored snapshot. Later batches are added when they are applied or
@@ -184,37 +167,25 @@ public final class JournalPayloadStore implements PayloadStore {
         for (PackedExtents run : replay.takeBatches(offset, length)) {
             byStart.put(run.start(), run);
         }
-        List<PayloadBlock> done;
         synchronized (byStart) {
-            done = restoreBlocks(length);
+            restoreBlocks(length);
         }
         byRecordEnd.clear();
         byStart.values().forEach(span -> byRecordEnd.put(span.firstRecordEnd(), span));
         updateOldestPosition();
-        // Release them only now that the index has them: one of the two must always retain their
-        // journal records.
-        received.release(done);
         snapshotBytes = length;
         releaseSealed();
     }
 
-    /// Adds the replayed and received blocks to the index. The newest block of a range wins. An
-    /// older block that overlaps it was written just before a rebuild and never replaced any
-    /// record. Blocks beyond the end of the snapshot came from another replica, for a later
-    /// snapshot.
-    ///
-    /// @return the blocks that need not be kept for a later snapshot
-    private List<PayloadBlock> restoreBlocks(long length) {
-        received.add(replay.takeBlocks());
-        List<PayloadBlock> done = new ArrayList<>();
+    /// Adds the replayed blocks to the index. The newest block of a range wins. An older block that
+    /// overlaps it was written just before a rebuild and never replaced any record. Blocks beyond
+    /// the end of the snapshot came from another replica, for a snapshot that was never installed.
+    private void restoreBlocks(long length) {
         TreeMap<Long, PayloadBlock> newest = new TreeMap<>();
-        for (PayloadBlock block : received.all().reversed()) {
-            if (block.start() >= length) {
-                continue;
-            }
-            done.add(block);
+        for (PayloadBlock block : replay.takeBlocks().reversed()) {
             Map.Entry<Long, PayloadBlock> before = newest.lowerEntry(block.end());
-            if (block.end() <= length
+            if (block.start() < length
+                    && block.end() <= length
                     && (before == null || before.getValue().end() <= block.start())) {
                 newest.put(block.start(), block);
             }
@@ -223,9 +194,7 @@ public final class JournalPayloadStore implements PayloadStore {
             unpack(block.start(), block.end());
             byStart.subMap(block.start(), true, block.end(), false).clear();
             byStart.put(block.start(), block);
-            livenessOffset = Math.max(livenessOffset, block.livenessOffset());
         }
-        return done;
     }
 
     // --- sealed segments -------------------------------------------------------------------------
@@ -283,56 +252,13 @@ public final class JournalPayloadStore implements PayloadStore {
 
     // --- snapshot transfer -----------------------------------------------------------------------
 
-    /// Marks the start or end of a block transfer from another replica. Driver thread only.
+    /// Marks the start or end of a transfer from another replica. Driver thread only.
     public void setReceiving(boolean active) {
         receiving = active;
     }
 
     public boolean isReceiving() {
         return receiving;
-    }
-
-    /// Adds a block that was received for a snapshot about to be installed, and is appended to the
-    /// journal. Driver thread only.
-    public void onBlockReceived(PayloadBlock block) {
-        received.add(List.of(block));
-    }
-
-    /// Returns the address ranges to fetch before another replica's snapshot can be installed, as
-    /// alternating start and end (exclusive). These are all ranges that no block covers. Batches of
-    /// the local log do not count, because their addresses could not be derived after a restart.
-    ///
-    /// @param length total entry bytes of the snapshot
-    /// @return null while a relocation is in progress
-    public @Nullable List<Long> missingRanges(long length) {
-        if (relocation != null && !relocation.isFinished()) {
-            return null;
-        }
-        TreeMap<Long, Long> blocks = new TreeMap<>();
-        for (PayloadSpan span : byStart.values()) {
-            if (span instanceof PayloadBlock block && block.end() <= length) {
-                blocks.put(block.start(), block.end());
-            }
-        }
-        for (PayloadBlock block : received.all()) {
-            if (block.end() <= length) {
-                blocks.merge(block.start(), block.end(), Math::max);
-            }
-        }
-        List<Long> missing = new ArrayList<>();
-        long from = 0;
-        for (Map.Entry<Long, Long> block : blocks.entrySet()) {
-            if (block.getKey() > from) {
-                missing.add(from);
-                missing.add(block.getKey());
-            }
-            from = Math.max(from, block.getValue());
-        }
-        if (from < length) {
-            missing.add(from);
-            missing.add(length);
-        }
-        return missing;
     }
 
     private void updateOldestPosition() {
@@ -435,11 +361,6 @@ public final class JournalPayloadStore implements PayloadStore {
     public void onSnapshotDurable(long entryBytes) {
         snapshotBytes = Math.max(snapshotBytes, entryBytes);
         releaseSealed();
-        if (!received.isEmpty() && !receiving) {
-            // The log has delivered these payloads, so the received blocks are obsolete.
-            received.release(
-                    received.all().stream().filter(block -> block.end() <= entryBytes).toList());
-        }
     }
 
     /// Releases the records below `address`, which hold no live payload. Apply thread only.
@@ -455,91 +376,10 @@ public final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// Returns the oldest record and those that follow it in both journal order and address order,
-    /// up to the last durable snapshot. Returns none if their live payloads cannot be determined
-    /// yet. Apply thread only.
-    ///
-    /// @param appliedOffset the last applied offset
-    /// @param max max total bytes of the records; the first record is always included
-    public List<PayloadRecord> oldestRecords(long appliedOffset, long max) {
-        List<PayloadRecord> run = new ArrayList<>();
-        if (receiving || !received.isEmpty()) {
-            // A relocation could create a second block for a received range.
-            return run;
-        }
-        PayloadRecord journalRecord = recordFrom(0);
-        long bytes = 0;
-        while (appliedOffset >= livenessOffset
-                && journalRecord != null
-                && journalRecord.end() <= snapshotBytes
-                && run.size() < MAX_RELOCATED_RECORDS) {
-            if (!run.isEmpty()
-                    && (bytes + journalRecord.dataBytes() > max
-                            || journalRecord.end() - run.getFirst().start() >= LivePayloads.MAX_SPAN
-                            || !isNextByAddress(run.getLast(), journalRecord))) {
-                break;
-            }
-            run.add(journalRecord);
-            bytes += journalRecord.dataBytes();
-            journalRecord = recordFrom(journalRecord.recordEnd() + 1);
-        }
-        return run;
-    }
-
-    /// Returns the first record that ends at or after `recordEnd`.
-    private @Nullable PayloadRecord recordFrom(long recordEnd) {
-        Map.Entry<Long, PayloadSpan> next = byRecordEnd.ceilingEntry(recordEnd);
-        if (next != null && next.getValue() instanceof PackedExtents run) {
-            unpack(run);
-            next = byRecordEnd.ceilingEntry(recordEnd);
-        }
-        return next == null ? null : (PayloadRecord) next.getValue();
-    }
-
-    private boolean isNextByAddress(PayloadRecord one, PayloadRecord other) {
-        Map.Entry<Long, PayloadSpan> next = byStart.higherEntry(one.start());
-        return next != null && next.getValue() == other;
-    }
-
-    /// Records that a relocation has started. Apply thread only.
-    public void onRelocationStarted(PayloadRelocation started) {
-        relocation = started;
-    }
-
-    /// Releases records that hold no live payload. Apply thread only.
-    public void release(List<PayloadRecord> records) {
-        for (PayloadRecord journalRecord : records) {
-            byStart.remove(journalRecord.start());
-            byRecordEnd.remove(journalRecord.recordEnd());
-        }
-        updateOldestPosition();
-    }
-
-    /// Replaces the old records with durable blocks that hold their live payloads. Apply thread
-    /// only.
-    void onRelocated(List<PayloadBlock> blocks) {
-        for (PayloadBlock block : blocks) {
-            unpack(block.start(), block.end());
-            // Insert the block first, so that a concurrent reader finds either the block or the old
-            // record.
-            PayloadSpan first = byStart.put(block.start(), block);
-            if (first != null) {
-                byRecordEnd.remove(first.firstRecordEnd());
-            }
-            var replaced = byStart.subMap(block.start(), false, block.end(), false);
-            replaced.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd()));
-            replaced.clear();
-            byRecordEnd.put(block.recordEnd(), block);
-            livenessOffset = Math.max(livenessOffset, block.livenessOffset());
-        }
-        releaseSealed();
-    }
-
     /// Returns the oldest journal position that payloads need, or `fallback` if there are none. Any
     /// thread.
     public long oldestPosition(long fallback) {
-        // Read in this order: a received block is added to the index before it leaves `received`.
-        long position = Math.min(received.position(), oldest);
+        long position = oldest;
         return position == NO_POSITION ? fallback : position;
     }
 
@@ -557,11 +397,6 @@ public final class JournalPayloadStore implements PayloadStore {
     /// link.
     public void setRepair(PayloadRepair peerRepair) {
         reader.setRepair(peerRepair);
-    }
-
-    /// Loads a record's content, from another replica if it is corrupt locally.
-    PayloadRecord.Content load(PayloadRecord journalRecord) throws IOException {
-        return reader.load(journalRecord);
     }
 
     @Override

@@ -111,18 +111,11 @@ public record PayloadBlock(long start, long end, long recordEnd, int dataBytes, 
 
     /// Collects the payloads of a block. Not thread-safe.
     public static final class Builder {
-        private final long start;
-        private long end;
         private long[] addresses = new long[16];
         private int[] positions = new int[16];
         private int count;
         private byte[] payloads = new byte[1024];
         private int length;
-
-        public Builder(long start) {
-            this.start = start;
-            this.end = start;
-        }
 
         public void add(long address, ByteBuffer payload) {
             if (count == addresses.length) {
@@ -137,19 +130,6 @@ public record PayloadBlock(long start, long end, long recordEnd, int dataBytes, 
             }
             payload.duplicate().get(payloads, length, bytes);
             length += bytes;
-        }
-
-        /// Extends the block's range: all live payloads below `address` were added.
-        void extendTo(long address) {
-            end = address;
-        }
-
-        long start() {
-            return start;
-        }
-
-        long end() {
-            return end;
         }
 
         boolean isEmpty() {

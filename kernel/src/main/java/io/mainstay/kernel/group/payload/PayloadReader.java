@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 /// Reads the payloads that a [JournalPayloadStore] indexes: from the cache, the journal or a
 /// sealed segment, or from another replica if they are corrupt locally.
 ///
-/// Any thread. A read that fails while the apply thread relocates its record
+/// Any thread. A read that fails while the apply thread releases its record
 /// (copies it to the journal's end) is retried at the new location.
 final class PayloadReader {
 
@@ -218,7 +218,7 @@ final class PayloadReader {
                 content = journalRecord.load(journal);
             } catch (IOException e) {
                 if (spanOf(address) != span) {
-                    // The record was relocated meanwhile.
+                    // The record was sealed meanwhile.
                     continue;
                 }
                 if (!allowRepair) {
@@ -238,7 +238,7 @@ final class PayloadReader {
                                 local));
                 return found;
             } catch (IOException e) {
-                // Retry if the record was relocated meanwhile.
+                // Retry if the record was sealed meanwhile.
                 if (spanOf(address) == span) {
                     throw e;
                 }

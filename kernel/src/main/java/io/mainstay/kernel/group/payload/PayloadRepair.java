@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /// Fetches payloads that are corrupt on the local disk from other replicas. The local data is
-/// repaired when their journal record is sealed or relocated, or their segment is rewritten.
+/// repaired when their journal record is sealed, or their segment is rewritten.
 public final class PayloadRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadRepair.class);

@@ -1,5 +1,5 @@
 /// Payloads of log entries that stay in the journal after the entry is applied, such as message
-/// bodies: lookup, caching, relocation and repair from other replicas. Internal to the kernel.
+/// bodies: lookup, caching and repair from other replicas. Internal to the kernel.
 /// Start with [JournalPayloadStore].
 @NullMarked
 package io.mainstay.kernel.group.payload;

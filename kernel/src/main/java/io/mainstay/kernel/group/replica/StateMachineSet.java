@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
 
 /// The state machines of one raft group, by machine number. Dispatches commands to them and
 /// combines their snapshots. Confined to the apply thread.
@@ -43,9 +42,6 @@ public final class StateMachineSet {
 
     /// Whether commands and sections of other state machines are skipped.
     private final boolean ignoreOthers;
-
-    /// See [io.mainstay.kernel.host.RaftGroups#limitFormatLevel].
-    private IntSupplier level = () -> FormatLevel.NEWEST;
 
     public StateMachineSet(List<StateMachine<?, ?>> machines) {
         this(machines, false);
@@ -252,23 +248,15 @@ public final class StateMachineSet {
                         writeSection(machine, machine.writtenVersion(), machine::snapshot, sink));
     }
 
-    /// Omits unused state machines above the given format level from snapshots.
-    public void limitFormatLevel(IntSupplier supported) {
-        level = supported;
-    }
-
     /// Returns the state machines that get a section in a snapshot.
     ///
-    /// The level alone cannot decide this: it is too low while this node's replica of `meta` lags,
-    /// and too high during a start. So a used state machine always has a section, and an unused one
-    /// has none if release 0.2.0 does not know it.
+    /// An unused one of a later level than 4 has none, so that nodes which lack it can read the snapshot.
     private List<StateMachine<?, ?>> enabledMachines() {
-        int supported = Math.min(level.getAsInt(), FormatLevel.TOOLS);
         return byNumber.values().stream()
                 .filter(
                         machine ->
                                 used.get(machine.id().number())
-                                        || machine.id().since() <= supported)
+                                        || machine.id().since() <= FormatLevel.TOOLS)
                 .toList();
     }
 
@@ -288,11 +276,6 @@ public final class StateMachineSet {
         if (length[0] <= Integer.MAX_VALUE) {
             header.putInt((int) length[0]);
         } else {
-            Check.that(
-                    level.getAsInt() >= FormatLevel.V0_3,
-                    "state machine %d has %d bytes of state; more than 2 GiB requires 'mainstay cluster finalize'",
-                    number,
-                    length[0]);
             header.putInt(LONG_LENGTH).putLong(length[0]);
         }
         sink.write(header.flip());

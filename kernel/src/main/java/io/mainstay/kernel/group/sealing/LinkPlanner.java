@@ -62,7 +62,7 @@ final class LinkPlanner {
         long lastReleased = journal.oldestSegment() - 1;
         byJournalSegment.headMap(lastReleased).clear();
         // On a full disk, the journal needs its files back.
-        if (!payloads.isEmpty() && stores.areLinksAllowed() && !steps.journal.isFull()) {
+        if (!payloads.isEmpty() && !steps.journal.isFull()) {
             double minBytes = minLiveShare.getAsDouble() * journal.segmentBytes();
             Map<Long, Long> expected =
                     byJournalSegment.get(lastReleased) instanceof FileState last

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +42,6 @@ public final class SegmentMaintenance {
     private final SegmentStores stores;
     private final Supplier<List<SealingSource>> sources;
     private final SegmentScrubber scrubber;
-    private final ConversionGuard conversion;
     private final SegmentCompactor compactor;
     private final LinkPlanner links;
     private final List<Lane> lanes;
@@ -52,7 +52,7 @@ public final class SegmentMaintenance {
     private volatile long pollAt;
     private volatile long polledEnd;
 
-    /// The replicas that are in service and use segments. Replaced under this object's lock.
+    /// The replicas that are in service. Replaced under this object's lock.
     private volatile Map<SealingSource, Replica> replicas = Map.of();
 
     /// Rotates the cleaning lane among the replicas. Confined to that lane.
@@ -69,7 +69,6 @@ public final class SegmentMaintenance {
         this.stores = stores;
         this.sources = sources;
         this.scrubber = new SegmentScrubber(steps, stores);
-        this.conversion = new ConversionGuard(steps, stores);
         this.compactor = new SegmentCompactor(steps, stores, this::cleaners);
         this.links = new LinkPlanner(steps, stores, compactor::minLinkedShare);
         this.lanes =
@@ -90,6 +89,11 @@ public final class SegmentMaintenance {
     /// @param interval the min time between the starts of two passes
     public void configureScrub(long bytesPerSecond, Duration interval) {
         scrubber.configure(bytesPerSecond, interval);
+    }
+
+    /// See [ConversionGuard]. Call before the raft groups start.
+    public void requireRoomToConvert() throws IOException {
+        new ConversionGuard(steps, stores).check(sources.get());
     }
 
     /// Starts the jobs that are due. Never blocks. Call at least once a second.
@@ -114,12 +118,8 @@ public final class SegmentMaintenance {
 
     private synchronized void refreshReplicas() {
         Map<SealingSource, Replica> current = new LinkedHashMap<>();
-        List<SealingSource> hosted = sources.get();
-        conversion.poll(hosted);
-        for (SealingSource source : hosted) {
-            if (source.payloads().segments().isEnabled()
-                    && !source.owner().isFenced()
-                    && !source.owner().isStopping()) {
+        for (SealingSource source : sources.get()) {
+            if (!source.owner().isFenced() && !source.owner().isStopping()) {
                 current.put(
                         source,
                         Objects.requireNonNullElseGet(
@@ -220,7 +220,7 @@ public final class SegmentMaintenance {
                 stores.all().stream()
                         .flatMap(store -> store.corruptSegments().values().stream())
                         .toList(),
-                Stream.concat(Stream.ofNullable(conversion.error()), sealingErrors()).toList(),
+                sealingErrors().toList(),
                 cleaningErrors().toList());
     }
 

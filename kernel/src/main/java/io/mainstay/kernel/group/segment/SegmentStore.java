@@ -71,11 +71,6 @@ public final class SegmentStore {
         trackLinks();
     }
 
-    /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
-    public boolean isEnabled() {
-        return hasManifest || node.isEnabled();
-    }
-
     public TransferDamage transferDamage() {
         return transferDamage;
     }

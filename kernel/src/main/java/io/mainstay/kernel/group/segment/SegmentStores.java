@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 /// The [SegmentStore]s of a node. A store lives as long as its replica, across rebuilds of the raft
 /// group. Thread-safe; this object's lock orders all changes of manifests, and is held during I/O.
@@ -24,9 +23,6 @@ public final class SegmentStores {
     private final Disk disk;
     private final FormatMarker marker;
     private final Map<Integer, SegmentStore> byGroup = new ConcurrentSkipListMap<>();
-    private volatile BooleanSupplier enabled = () -> false;
-    private volatile BooleanSupplier linksEnabled = () -> false;
-    private volatile boolean deferred;
     private volatile boolean pinned;
 
     public SegmentStores(Disk disk, FormatMarker marker) {
@@ -34,36 +30,8 @@ public final class SegmentStores {
         this.marker = marker;
     }
 
-    /// Allows replicas to start sealing once the condition holds.
-    public void enableWhen(BooleanSupplier condition) {
-        enabled = condition;
-    }
-
-    /// Allows linked segments once the condition holds.
-    public void enableLinksWhen(BooleanSupplier condition) {
-        linksEnabled = condition;
-    }
-
-    public boolean areLinksAllowed() {
-        return linksEnabled.getAsBoolean();
-    }
-
     public LinkedFileUsage links() {
         return links;
-    }
-
-    /// Whether the condition of [#enableWhen] holds.
-    public boolean isAllowed() {
-        return enabled.getAsBoolean();
-    }
-
-    /// Keeps replicas from starting to seal although that is allowed.
-    public void setDeferred(boolean isDeferred) {
-        deferred = isDeferred;
-    }
-
-    boolean isEnabled() {
-        return !deferred && isAllowed();
     }
 
     /// Whether any replica has started to seal.

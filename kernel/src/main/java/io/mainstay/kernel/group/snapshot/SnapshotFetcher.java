@@ -3,12 +3,9 @@ package io.mainstay.kernel.group.snapshot;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
-import io.mainstay.kernel.group.payload.PayloadBlock;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.sealing.SegmentTransfer;
 import io.mainstay.kernel.group.transport.BulkLink;
-import io.mainstay.kernel.journal.Journal.JournalFullException;
-import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
 
@@ -19,10 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -37,10 +31,9 @@ import java.util.function.Consumer;
 /// LENGTH    request the total entry bytes of the snapshot
 /// MISSING   wait until the replica has sealed the payloads that it has
 /// SEGMENTS  fetch the later ones chunk by chunk into sealed segments
-/// PAYLOADS  instead, below format level 5: fetch what no local block covers into the journal
 /// FILES     request the file list; the leader pins the files for a while
 /// COPYING   fetch the files chunk by chunk
-/// SYNCING   → COMPLETE
+/// COMPLETE
 /// ```
 /// The transfer is resumable: after a disconnect, a leader change or a newer snapshot, only the
 /// rest is fetched. So it finishes however much the leader appends meanwhile. No message or buffer
@@ -55,9 +48,6 @@ public final class SnapshotFetcher {
     /// The transfer is aborted if the engine has not requested the snapshot for this long.
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// Blocks are kept small because reading one payload reads its whole journal record.
-    private static final int MAX_BLOCK_BYTES = 256 << 10;
-
     private static final long MIN_SPAN = 64 << 10;
     private static final long MAX_SPAN = 64 << 20;
 
@@ -66,10 +56,8 @@ public final class SnapshotFetcher {
         LENGTH,
         MISSING,
         SEGMENTS,
-        PAYLOADS,
         FILES,
         COPYING,
-        SYNCING,
         COMPLETE,
         /// The leader has a newer snapshot.
         OUTDATED
@@ -99,9 +87,7 @@ public final class SnapshotFetcher {
     private long nextAt;
     private long length;
     private long segmentsFrom;
-    private final Queue<long[]> missing = new ArrayDeque<>();
     private long span = 16 * MIN_SPAN;
-    private long writtenUpTo;
     private long receivedBytes;
 
     /// The size of each file to copy, and the bytes copied so far, by file name.
@@ -168,11 +154,6 @@ public final class SnapshotFetcher {
         generation++;
     }
 
-    /// Whether the transfer waits for a sync of the journal.
-    public boolean isWaitingForSync() {
-        return stage == Stage.SYNCING;
-    }
-
     /// Advances the transfer; returns the nanoseconds until the next step is due.
     public long tick() {
         if (snapshot == null) {
@@ -184,27 +165,13 @@ public final class SnapshotFetcher {
             copied.clear();
             return Long.MAX_VALUE;
         }
-        if (stage == Stage.SYNCING && group.journal().synced() >= writtenUpTo) {
-            stage = Stage.COMPLETE;
-            if (receivedBytes > 0) {
-                LOG.info(
-                        "Raft group {}: received {} bytes of messages from {} with its snapshot at offset {}",
-                        group.name(),
-                        receivedBytes,
-                        group.displayName(leader),
-                        snapshot.offset());
-            }
-        }
-        if (requestInFlight
-                || stage == Stage.SYNCING
-                || stage == Stage.COMPLETE
-                || stage == Stage.OUTDATED) {
+        if (requestInFlight || stage == Stage.COMPLETE || stage == Stage.OUTDATED) {
             return IDLE_TIMEOUT_NANOS;
         }
         if (now - nextAt < 0) {
             return nextAt - now;
         }
-        if (stage == Stage.MISSING && payloads.segments().isEnabled()) {
+        if (stage == Stage.MISSING) {
             if (segments.isSealing(payloads)) {
                 return RETRY_NANOS / 20;
             }
@@ -219,10 +186,6 @@ public final class SnapshotFetcher {
                 return IDLE_TIMEOUT_NANOS;
             }
         }
-        if (stage == Stage.MISSING) {
-            findMissingRanges();
-            return IDLE_TIMEOUT_NANOS;
-        }
         if (!fetchInFlight.compareAndSet(false, true)) {
             nextAt = now + RETRY_NANOS / 20;
             return RETRY_NANOS / 20;
@@ -236,7 +199,6 @@ public final class SnapshotFetcher {
     public void reset() {
         enterStage(Stage.IDLE, 0);
         snapshot = null;
-        missing.clear();
         payloads.setReceiving(false);
         if (receiver.hasBatch()) {
             threads.start("mainstay-fetch", receiver::abort);
@@ -259,7 +221,6 @@ public final class SnapshotFetcher {
         }
         switch (stage) {
             case SEGMENTS -> requestSegments(snapshotId, segmentsFrom, length);
-            case PAYLOADS -> requestPayloads(snapshotId);
             case FILES ->
                     sendRequest(
                             SnapshotServer.requestHeader(
@@ -271,7 +232,7 @@ public final class SnapshotFetcher {
                                 copyNext();
                             });
             case COPYING -> requestFile(snapshotId);
-            case IDLE, LENGTH, MISSING, SYNCING, COMPLETE, OUTDATED ->
+            case IDLE, LENGTH, MISSING, COMPLETE, OUTDATED ->
                     Check.that(false, "stage %s has no request to send", stage);
         }
     }
@@ -302,15 +263,6 @@ public final class SnapshotFetcher {
     private void adaptSpan(long from, long to, long reached) {
         boolean wholeSpan = reached >= Math.min(to, from + span);
         span = Math.clamp(wholeSpan ? 2 * span : reached - from, MIN_SPAN, MAX_SPAN);
-    }
-
-    private void requestPayloads(OffsetAndEpoch snapshotId) {
-        long[] range = missing.element();
-        int max = Math.min(MAX_BLOCK_BYTES, group.journal().stats().segmentBytes() / 4);
-        sendRequest(
-                SnapshotServer.payloadsRequest(
-                        group.id(), snapshotId, range[0], range[1], span, max),
-                response -> onPayloads(range, response));
     }
 
     /// Returns the next file to copy, or null if all are complete.
@@ -348,7 +300,19 @@ public final class SnapshotFetcher {
         }
         Set<String> names = Set.copyOf(files.keySet());
         runOffDriver(
-                () -> snapshots.onFilesReceived(snapshotId, names), () -> stage = Stage.SYNCING);
+                () -> snapshots.onFilesReceived(snapshotId, names), () -> onComplete(snapshotId));
+    }
+
+    private void onComplete(OffsetAndEpoch snapshotId) {
+        stage = Stage.COMPLETE;
+        if (receivedBytes > 0) {
+            LOG.info(
+                    "Raft group {}: received {} bytes of messages from {} with its snapshot at offset {}",
+                    group.name(),
+                    receivedBytes,
+                    group.displayName(leader),
+                    snapshotId.offset());
+        }
     }
 
     private interface DiskTask {
@@ -422,71 +386,6 @@ public final class SnapshotFetcher {
         } else {
             group.size().onFetched(response.remaining());
             then.accept(response);
-        }
-    }
-
-    private void findMissingRanges() {
-        int startGeneration = generation;
-        nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS;
-        group.whenApplied(
-                -1,
-                () -> {
-                    List<Long> ranges = payloads.missingRanges(length);
-                    group.runOnDriver(
-                            () -> {
-                                if (startGeneration == generation && stage == Stage.MISSING) {
-                                    enterStage(ranges);
-                                }
-                            });
-                },
-                reason -> {});
-    }
-
-    private void enterStage(@Nullable List<Long> ranges) {
-        if (ranges == null) {
-            nextAt = group.clock().nanoTime() + RETRY_NANOS;
-            return;
-        }
-        missing.clear();
-        for (int i = 0; i < ranges.size(); i += 2) {
-            missing.add(new long[] {ranges.get(i), ranges.get(i + 1)});
-        }
-        nextAt = group.clock().nanoTime();
-        stage = missing.isEmpty() ? Stage.FILES : Stage.PAYLOADS;
-    }
-
-    private void onPayloads(long[] range, ByteBuffer response) {
-        long reached = response.getLong();
-        if (response.hasRemaining()) {
-            ByteBuffer block = response.slice();
-            long recordEnd;
-            try {
-                recordEnd =
-                        group.journal()
-                                .append(
-                                        RecordType.BODIES,
-                                        group.id(),
-                                        range[0],
-                                        reached,
-                                        0,
-                                        block.duplicate(),
-                                        hasRoom());
-            } catch (JournalFullException e) {
-                // Retry until the disk has space.
-                nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;
-                return;
-            }
-            payloads.onBlockReceived(PayloadBlock.replayed(range[0], reached, recordEnd, block));
-            writtenUpTo = recordEnd;
-            receivedBytes += block.remaining();
-        }
-        adaptSpan(range[0], range[1], reached);
-        range[0] = reached;
-        if (reached >= range[1]) {
-            missing.remove();
-        }
-        if (missing.isEmpty()) {
-            stage = Stage.FILES;
         }
     }
 }

@@ -344,18 +344,12 @@ public final class SnapshotScheduler {
     private boolean retainsTooMuchJournal() {
         long end = group.journal().end();
         long snapshot = log.positionAfter(group.snapshotOffset() - 1);
-        long retainedByPayloads = payloadBytesAtSnapshot;
-        if (payloads.segments().isEnabled()) {
-            // Only payloads below a snapshot are sealed. A large state may delay that a little.
-            long tail = config.payloadSpanBytes();
-            retainedByPayloads =
-                    Math.min(
-                            retainedByPayloads,
-                            Math.clamp(
-                                    JOURNAL_PER_STATE_BYTE * stateBytes,
-                                    tail / 2,
-                                    tail + tail / 2));
-        }
+        // Only payloads below a snapshot are sealed. A large state may delay that a little.
+        long tail = config.payloadSpanBytes();
+        long retainedByPayloads =
+                Math.min(
+                        payloadBytesAtSnapshot,
+                        Math.clamp(JOURNAL_PER_STATE_BYTE * stateBytes, tail / 2, tail + tail / 2));
         if (GroupKind.holdsKeys(group.id())) {
             // Rewriting a large state must cost less than the journal space that it frees.
             retainedByPayloads = STATE_PER_LOG_BYTE * stateBytes;

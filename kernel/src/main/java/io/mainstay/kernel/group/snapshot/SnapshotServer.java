@@ -28,20 +28,20 @@ public final class SnapshotServer implements BulkLink.Handler {
     /// ```
     /// request:  type (1) | group (4) | snapshot offset (8) | snapshot epoch (4) | arguments
     /// LENGTH    → total entry bytes of the snapshot (8)
-    /// PAYLOADS  from address (8) | to address (8) | max span to examine (8) | max response bytes (4)
-    ///           → end address of the response (8) | a PayloadBlock, or nothing if none is live
     /// FILES     → the name and size of each file; the files are pinned for a few seconds
     /// FILE      name | from position (8) → the bytes from that position
-    /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
+    /// SEGMENTS  from address (8) | to address (8) | max span to examine (8) | max response bytes (4)
+    ///           → see SegmentTransfer
+    /// REPAIR    like SEGMENTS, for a replica with corrupt payloads; reads only the local disk
     ///           and ignores the snapshot id
-    /// SEGMENTS  like PAYLOADS, from format level 5 → see SegmentTransfer
+    ///           → end address of the response (8) | a PayloadBlock, or nothing if none is live
     /// LOG       position (4) → committed batches from the header's offset, less that many bytes
     /// STATE     position (4) → the size of the snapshot's state file (8) | its bytes from that position
     /// ```
     /// An empty response means that the snapshot is deleted or is not the latest.
     public static final byte LENGTH = 1;
 
-    public static final byte PAYLOADS = 2;
+    // The number 2 is reserved.
     public static final byte FILES = 3;
     public static final byte FILE = 4;
     public static final byte REPAIR = 5;
@@ -80,20 +80,26 @@ public final class SnapshotServer implements BulkLink.Handler {
                 .putInt(snapshot.epoch());
     }
 
-    /// Encodes a request for [#PAYLOADS]. The caller flips the buffer, as after [#requestHeader].
-    public static ByteBuffer payloadsRequest(
-            int group, OffsetAndEpoch snapshot, long from, long to, long span, int maxBytes) {
-        return requestHeader(PAYLOADS, group, snapshot, 3 * Long.BYTES + Integer.BYTES)
+    /// Encodes a request for the payloads of a range. The caller flips the buffer, as after [#requestHeader].
+    public static ByteBuffer rangeRequest(
+            byte type,
+            int group,
+            OffsetAndEpoch snapshot,
+            long from,
+            long to,
+            long span,
+            int maxBytes) {
+        return requestHeader(type, group, snapshot, 3 * Long.BYTES + Integer.BYTES)
                 .putLong(from)
                 .putLong(to)
                 .putLong(span)
                 .putInt(maxBytes);
     }
 
-    /// Like [#payloadsRequest], for [#SEGMENTS].
+    /// Encodes a request for [#SEGMENTS], like [#rangeRequest].
     public static ByteBuffer segmentsRequest(
             int group, OffsetAndEpoch snapshot, long from, long to, long span) {
-        return payloadsRequest(group, snapshot, from, to, span, CHUNK_BYTES).put(0, SEGMENTS);
+        return rangeRequest(SEGMENTS, group, snapshot, from, to, span, CHUNK_BYTES);
     }
 
     /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#requestHeader].
@@ -117,12 +123,7 @@ public final class SnapshotServer implements BulkLink.Handler {
 
     /// Encodes a request for [#REPAIR].
     public static ByteBuffer repairRequest(int group, long from, long to, int max) {
-        return requestHeader(
-                        REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
-                .putLong(from)
-                .putLong(to)
-                .putLong(to - from)
-                .putInt(max)
+        return rangeRequest(REPAIR, group, new OffsetAndEpoch(0, 0), from, to, to - from, max)
                 .flip();
     }
 
@@ -136,7 +137,7 @@ public final class SnapshotServer implements BulkLink.Handler {
         OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
         return switch (type) {
             case LENGTH -> readAsync(() -> length(replica.snapshotSource(), snapshot));
-            case PAYLOADS, REPAIR, SEGMENTS ->
+            case REPAIR, SEGMENTS ->
                     payloads(
                             replica,
                             type,
@@ -247,7 +248,7 @@ public final class SnapshotServer implements BulkLink.Handler {
                     .thenCompose(range -> readAsync(() -> range.read(max)));
         }
         return select(replica, source -> source.selectForTransfer(from, to, span))
-                .thenCompose(range -> readAsync(() -> range.read(max, type == REPAIR)));
+                .thenCompose(range -> readAsync(() -> range.read(max)));
     }
 
     private CompletionStage<ByteBuffer> batches(Replica replica, long offset, int position) {

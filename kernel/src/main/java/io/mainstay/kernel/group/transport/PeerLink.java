@@ -68,11 +68,6 @@ public interface PeerLink {
         return versionsOf(node) != null;
     }
 
-    /// Whether `node` responds to a [RaftFrame#HEARTBEAT_REQUEST]. Any thread.
-    default boolean sharesHeartbeats(int node) {
-        return false;
-    }
-
     /// Returns the link for bulk transfers.
     default BulkLink bulk() {
         return BulkLink.NONE;

@@ -34,11 +34,6 @@ public final class RaftOutbox {
         return link.versionsOf(node);
     }
 
-    /// See [PeerLink#sharesHeartbeats].
-    public boolean sharesHeartbeats(int node) {
-        return link.sharesHeartbeats(node);
-    }
-
     /// See [PeerLink#canReach].
     public boolean canReach(int node, int group) {
         return link.canReach(node, group);

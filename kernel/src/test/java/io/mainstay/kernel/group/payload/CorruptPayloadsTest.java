@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.SteppedNode;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
+import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.sim.SimDisk;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /// Tests payloads that are corrupt on disk, both relocated and in their original batch. Startup
 /// skips corrupt records that only hold payloads, serves all others, and never returns a wrong
@@ -34,6 +37,7 @@ class CorruptPayloadsTest {
     @BeforeEach
     void createNodeWithPayloadsBelowItsSnapshots() throws IOException {
         intact = new SteppedNode(disk, JOURNAL, 1).snapshotEvery(30_000);
+        intact.setSealing(false);
         for (int i = 0; i < PAYLOADS; i++) {
             intact.proposeToPayloadMachine(GROUP, PayloadMachine.put(i, EVERYTHING, payload(i)));
             for (int other = 0; other < 3; other++) {
@@ -46,8 +50,36 @@ class CorruptPayloadsTest {
             intact.iterate();
         }
         intact.settle();
+        relocate();
         intact.close();
-        assertThat(intact.groups.relocatedBytes()).isPositive();
+    }
+
+    /// Copies the first payloads to a block at the journal's end, as earlier releases did.
+    private void relocate() throws IOException {
+        JournalPayloadStore payloads = intact.groups.engine(GROUP).group().currentPayloads();
+        TreeMap<Long, Integer> live = new TreeMap<>();
+        intact.payloadMachines.get(GROUP).forEachPayload(0, payloads.snapshotBytes(), live::put);
+        long last = List.copyOf(live.keySet()).get(PAYLOADS / 3);
+        long end = last + live.get(last);
+        PayloadBlock.Builder block = new PayloadBlock.Builder();
+        for (var each : live.headMap(end).entrySet()) {
+            block.add(each.getKey(), payloads.read(each.getKey(), each.getValue()));
+        }
+        intact.journal.append(RecordType.BODIES, GROUP, 0, end, 0, block.encode(0), false);
+        intact.journal.flush();
+    }
+
+    @Test
+    void relocatedPayloadsAreSealed() throws IOException {
+        SteppedNode node = start(disk.copy()).snapshotEvery(30_000);
+        assertThat(node.groups.engine(GROUP).group().currentPayloads().blockBytes()).isPositive();
+        for (int i = 0; i < 200; i++) {
+            node.proposeToPayloadMachine(2, PayloadMachine.put(9_000, EVERYTHING, new byte[3_000]));
+            node.advance(Duration.ofMillis(100));
+        }
+        assertThat(node.groups.engine(GROUP).group().currentPayloads().blockBytes()).isZero();
+        node.powerCut(1);
+        node.payloadMachines.get(GROUP).check(node.groups.group(GROUP).payloads(), "after sealing");
     }
 
     /// Returns a payload that can be located on disk by its text.

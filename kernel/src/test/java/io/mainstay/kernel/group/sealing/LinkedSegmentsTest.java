@@ -36,10 +36,7 @@ class LinkedSegmentsTest {
             new SteppedNode(disk, new JournalConfig(SEGMENT_BYTES, 1 << 20), 1)
                     .snapshotEvery(SEGMENT_BYTES);
 
-    LinkedSegmentsTest() throws IOException {
-        node.sealing = true;
-        node.linking = true;
-    }
+    LinkedSegmentsTest() throws IOException {}
 
     @Test
     void retainedPayloadsAreWrittenOnceAndFreedWithoutACopy() throws IOException {
@@ -61,8 +58,8 @@ class LinkedSegmentsTest {
     }
 
     @Test
-    void nothingIsLinkedUntilItIsAllowed() {
-        node.linking = false;
+    void diskWithoutHardLinksGetsCopies() {
+        disk.setSupportsLinks(false);
         fill(0, 200, 0);
         assertThat(copiedBytes()).isPositive().isEqualTo(stats().bytes());
     }

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.sealing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.Durability;
@@ -47,7 +48,7 @@ class SealedStorageTest {
                     .snapshotEvery(SEGMENT_BYTES);
 
     SealedStorageTest() throws IOException {
-        node.sealing = true;
+        disk.setSupportsLinks(false);
     }
 
     private void put(int group, int storageClass, long index, int bytes) {
@@ -118,7 +119,6 @@ class SealedStorageTest {
         assertThat(unreadable()).isZero();
         assertThat(stats().sealedBytes()).isBetween(steps * 15_000L, steps * 20_000L);
         assertThat(stats().rewrittenBytes()).isZero();
-        assertThat(node.groups.relocatedBytes()).isZero();
     }
 
     @Test
@@ -231,14 +231,14 @@ class SealedStorageTest {
     }
 
     @Test
-    void idleDirectoryIsConvertedOnlyOnceAllowedAndThroughPowerCuts() throws IOException {
-        node.sealing = false;
+    void idleDirectoryIsConvertedThroughPowerCuts() throws IOException {
+        node.setSealing(false);
         fill(400);
         assertThat(disk.list("segments/1")).isEmpty();
         NodeIdentity before = NodeIdentity.read(disk);
         assertThat(before.format()).isEqualTo(3);
 
-        node.sealing = true;
+        node.setSealing(true);
         for (int cut = 0; cut < 8; cut++) {
             for (int i = random.nextInt(60); i > 0; i--) {
                 node.clock.advance(Duration.ofMillis(20));
@@ -255,39 +255,28 @@ class SealedStorageTest {
     }
 
     @Test
-    void conversionWaitsUntilItCannotFillTheDisk() throws IOException {
-        node.sealing = false;
+    void conversionThatWouldFillTheDiskIsRefused() throws IOException {
+        node.setSealing(false);
         fill(400);
-        // Relocation moves the lowest addresses, which are sealed first, to the journal's end.
-        while (node.groups.relocatedBytes() < 2 << 20) {
-            put(GROUP, QUEUE, 0, 30_000);
-            put(GROUP, DAILY, node.journal.end(), 10);
-            step(Duration.ofMillis(100));
-        }
+        disk.setUsedByOthers(disk.usableBytes() - (1 << 18));
         node.kill();
-        node.advance(Duration.ofSeconds(2));
-        node.kill();
-        disk.setUsedByOthers(disk.usableBytes() - (3 << 19));
-        node.sealing = true;
-        node.kill();
-        node.advance(Duration.ofSeconds(20));
-        assertThat(node.journal.isFull()).isFalse();
-        assertThat(stats().sealingErrors()).hasSize(1);
-        assertThat(stats().files()).isZero();
+        assertThatThrownBy(node.groups.segments()::requireRoomToConvert)
+                .hasMessageContaining("1 MiB");
 
         disk.setUsedByOthers(0);
+        node.groups.segments().requireRoomToConvert();
+        node.setSealing(true);
         node.advance(Duration.ofSeconds(60));
-        assertThat(stats().sealingErrors()).isEmpty();
         assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
         assertThat(unreadable()).isZero();
     }
 
     @Test
     void backlogThatWasNeverRelocatedIsConvertedInLittleSpace() throws IOException {
-        node.sealing = false;
+        node.setSealing(false);
         fill(600);
         disk.setUsedByOthers(disk.usableBytes() - (2 << 20));
-        node.sealing = true;
+        node.setSealing(true);
         node.kill();
         node.advance(Duration.ofSeconds(30));
         assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
@@ -296,10 +285,10 @@ class SealedStorageTest {
 
     @Test
     void sealingOnAnIdleNodeNoticesAFullDiskAndLeavesRoomForTheJournal() throws IOException {
-        node.sealing = false;
+        node.setSealing(false);
         fill(100);
         disk.setUsedByOthers(disk.usableBytes() - SEGMENT_BYTES * 3 / 2);
-        node.sealing = true;
+        node.setSealing(true);
         node.advance(Duration.ofSeconds(1));
         assertThat(node.journal.isFull()).isTrue();
         assertThat(disk.usableBytes()).isGreaterThanOrEqualTo(SEGMENT_BYTES);
@@ -320,7 +309,7 @@ class SealedStorageTest {
     /// A job that began before a rebuild commits its segment, but cannot notify the new replica.
     @Test
     void journalIsReleasedIfAnEarlierJobHasSealedItsPayloads() throws IOException {
-        node.sealing = false;
+        node.setSealing(false);
         fill(100);
         JournalPayloadStore payloads = node.groups.engine(GROUP).group().currentPayloads();
         List<Long> addresses = new ArrayList<>();
@@ -333,9 +322,9 @@ class SealedStorageTest {
                 batch.add(0, address, payloads.read(address, 8_000));
             }
             batch.finish();
+            node.setSealing(true);
             payloads.segments().append(batch, 0, end);
         }
-        node.sealing = true;
         node.advance(Duration.ofSeconds(10));
         assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
         assertThat(unreadable()).isZero();
@@ -401,7 +390,7 @@ class SealedStorageTest {
     @Test
     void corruptBatchIsSealedAsCorruptAndPinsNoJournalSegment() throws IOException {
         byte[] marked = "a payload to find".repeat(100).getBytes(StandardCharsets.US_ASCII);
-        node.sealing = false;
+        node.setSealing(false);
         node.proposeToPayloadMachine(GROUP, PayloadMachine.put(QUEUE, Integer.MAX_VALUE, marked));
         fill(2);
         for (String name : disk.list("journal")) {
@@ -413,7 +402,7 @@ class SealedStorageTest {
                 }
             }
         }
-        node.sealing = true;
+        node.setSealing(true);
         fill(200);
         node.advance(Duration.ofSeconds(20));
         assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);

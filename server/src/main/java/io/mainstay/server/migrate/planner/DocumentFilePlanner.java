@@ -249,7 +249,10 @@ final class DocumentFilePlanner {
     private void addUnlessPlanned(DocumentKey key, Path file, @Nullable PlannedDocument earlier) {
         if (earlier == null) {
             draft.addDocument(key, file);
-        } else if (!earlier.content().replace("\r", "").strip().equals(files.document(file).strip())) {
+        } else if (!earlier.content()
+                .replace("\r", "")
+                .strip()
+                .equals(files.document(file).strip())) {
             draft.report.add(
                     Section.NOT_MOVED,
                     "Files that differ from the planned document of their name",

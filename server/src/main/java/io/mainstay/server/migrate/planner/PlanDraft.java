@@ -177,8 +177,7 @@ final class PlanDraft {
         try {
             application.add(
                     key.toString(),
-                    FileTextDecoder.decode(
-                            document.content().getBytes(StandardCharsets.UTF_8)),
+                    FileTextDecoder.decode(document.content().getBytes(StandardCharsets.UTF_8)),
                     isProperties);
         } catch (PropertyFileException e) {
             application.addUnreadSource(key.toString());

@@ -1,8 +1,8 @@
 package io.mainstay.server.migrate.project;
 
-import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.QuantityFormatter;
@@ -17,6 +17,7 @@ import io.mainstay.server.migrate.project.MigrationReport.Section;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -186,7 +187,8 @@ public final class ProjectFiles {
     /// Returns the content without a byte order mark, and with `\n` between the lines. Properties are
     /// ISO 8859-1, as Spring Boot reads them. So are sources, which are searched only for ASCII names.
     public String text(Path file) {
-        boolean isLatin1 = lowerName(file).matches(".*\\.(properties|java|kts?|groovy|scala|gradle|xml)");
+        boolean isLatin1 =
+                lowerName(file).matches(".*\\.(properties|java|kts?|groovy|scala|gradle|xml)");
         return decode(file, bytes(file, MAX_TEXT_BYTES), isLatin1 ? ISO_8859_1 : UTF_8);
     }
 

@@ -1,7 +1,6 @@
-package io.mainstay.server.directory;
+package io.mainstay.server.upgrade;
 
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 
@@ -24,8 +23,7 @@ public final class DirectoryFormatMarker implements AutoCloseable {
     /// Guarded by this object, like the fields below.
     private Threads.@Nullable Handle writer;
 
-    /// The directory's format follows only higher levels than this one.
-    private int markedLevel = FormatLevel.V0_3;
+    private int markedLevel;
 
     private boolean isClosed;
 

@@ -1,4 +1,4 @@
-package io.mainstay.server.directory;
+package io.mainstay.server.upgrade;
 
 import io.mainstay.platform.Disk;
 
