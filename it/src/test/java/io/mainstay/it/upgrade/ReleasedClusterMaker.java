@@ -41,7 +41,7 @@ class ReleasedClusterMaker {
                         Release.V0_2_0.classpath(),
                         home,
                         ReleasedCluster.hosts(release),
-                        _ -> List.of(),
+                        _ -> ReleasedDataMaker.QUICK_PARKING,
                         ReleasedCluster.SETTINGS)) {
             for (int i = 0; i < 3; i++) {
                 ConnectionFactory guest = new ConnectionFactory();

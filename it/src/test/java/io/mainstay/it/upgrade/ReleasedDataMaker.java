@@ -44,11 +44,13 @@ class ReleasedDataMaker {
     /// Longer than the interval in which a raft group with new entries takes a snapshot.
     static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(33);
 
+    static final List<String> QUICK_PARKING = List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000");
+
     @TempDir Path home;
 
     private NodeProcess start() throws IOException, InterruptedException {
         List<String> settings = new ArrayList<>(ReleasedData.SETTINGS);
-        settings.addAll(List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000"));
+        settings.addAll(QUICK_PARKING);
         return NodeProcess.start(
                 JavaProcess.sameJava(),
                 List.of(NodeProcess.C1_ONLY_FLAG),
