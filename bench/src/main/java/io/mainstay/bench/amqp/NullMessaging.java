@@ -1,6 +1,7 @@
 package io.mainstay.bench.amqp;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
@@ -69,6 +70,12 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
     @Override
     public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
         return CompletableFuture.completedFuture(apply(new ApplyChange(1, change)));
+    }
+
+    @Override
+    public CompletableFuture<Result<TopologyUpdate>> changeIf(
+            WriteCondition condition, TopologyChange change) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.mainstay.messaging.message.MessageHeaders;
 
 import org.jspecify.annotations.Nullable;
 
-/// The consumer features that AMQP 0-9-1 lacks. All but [#NONE] need [Messaging#isFinalized].
+/// The consumer features that AMQP 0-9-1 lacks.
 ///
 /// @param credited whether each delivery needs [credit][QueueConsumer#setCredit], which starts at 0. The prefetch limit and the window apply as well
 /// @param selector the text of a valid [MessageSelector]; empty for all messages

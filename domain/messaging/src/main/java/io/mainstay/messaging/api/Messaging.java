@@ -1,6 +1,5 @@
 package io.mainstay.messaging.api;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.xa.XaResourceManager;
 import io.mainstay.platform.DiscardReason;
 
@@ -16,17 +15,7 @@ public interface Messaging {
     /// Virtual hosts, exchanges, queues, bindings, permissions and policies.
     Topology topology();
 
-    /// Whether the cluster has format level 5, so that no node runs release 0.2.0.
-    default boolean isFinalized() {
-        return true;
-    }
-
-    /// Returns the cluster's [FormatLevel].
-    default int formatLevel() {
-        return FormatLevel.NEWEST;
-    }
-
-    /// Returns `null` until the cluster has format level 6.
+    /// Returns `null` if messaging was started without XA.
     default @Nullable XaResourceManager xa() {
         return null;
     }

@@ -6,8 +6,8 @@ import io.mainstay.common.codec.Encoded;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Lists and deletes the MQTT sessions and retained messages of the cluster. Requires format level
-/// 6. Thread-safe; callbacks run on any thread.
+/// Lists and deletes the MQTT sessions and retained messages of the cluster. Thread-safe; callbacks
+/// run on any thread.
 public interface MqttAdmin {
     int MAX_LISTED_FILTERS = 20;
 

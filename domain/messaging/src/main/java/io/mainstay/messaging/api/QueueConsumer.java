@@ -42,7 +42,7 @@ public interface QueueConsumer {
     void settle(long[] ranges, Settlement settlement);
 
     /// Adds headers to an unacked message, for its later deliveries and its dead letter. Has no
-    /// effect on a stream. Needs format level 6.
+    /// effect on a stream.
     ///
     /// @param done receives whether the queue keeps annotations, once they are as durable as the message.
     ///     Settle the message only then

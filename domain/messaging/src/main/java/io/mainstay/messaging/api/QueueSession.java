@@ -105,7 +105,7 @@ public interface QueueSession extends AutoCloseable {
             QueueView queue, Consumer<QueueStats> done, Consumer<Result.Rejected<?>> onFailure);
 
     /// Commits a transaction's publishes and settlements atomically: all of them take effect, or
-    /// none. Streams with `x-topic` commit separately, as do all raft groups below format level 6.
+    /// none. The acks of streams with `x-topic` take effect separately.
     /// `done` receives true when everything is durable, or is in memory if the messages and queues
     /// require no more than that. After false, the caller requeues the deliveries.
     void commit(Transaction transaction, Consumer<Boolean> done);
@@ -154,13 +154,12 @@ public interface QueueSession extends AutoCloseable {
         /// Dead-letters the message if the queue has a dead letter exchange, and otherwise drops
         /// it.
         REJECT(2),
-        /// Like [#REQUEUE], for a message that the application has not seen. The delivery is not counted and does not mark the message as redelivered. Needs [Messaging#isFinalized].
+        /// Like [#REQUEUE], for a message that the application has not seen. The delivery is not counted and does not mark the message as redelivered.
         RELEASE(3),
-        /// Like [#REQUEUE], for a delivery that has not failed. Only a quorum queue counts it, for its delivery limit. Needs a finalized cluster.
+        /// Like [#REQUEUE], for a delivery that has not failed. Only a quorum queue counts it, for its delivery limit.
         RETURN(4),
         /// Like [#REJECT], but a message without a dead letter route uses
         /// [QueueView#JMS_DEAD_LETTER_EXCHANGE]. A persistent one is requeued if that has no binding.
-        /// Needs format level 6.
         REJECT_JMS(5);
 
         private final int number;
@@ -299,7 +298,7 @@ public interface QueueSession extends AutoCloseable {
                 @Nullable QueueConsumer consumer,
                 long sequence,
                 Settlement settlement) {
-            /// Whether it rejects a queue's message. From format level 6 on, a commit logs that too.
+            /// Whether it rejects a queue's message. A commit outside XA logs that too.
             public boolean isReject() {
                 return (settlement == Settlement.REJECT || settlement == Settlement.REJECT_JMS)
                         && queue.type() != QueueView.Type.STREAM;
@@ -310,7 +309,7 @@ public interface QueueSession extends AutoCloseable {
                 return settlement == Settlement.ACK && queue.type() != QueueView.Type.STREAM;
             }
 
-            /// Whether a lost delivery or a full queue aborts the transaction even below format level 6.
+            /// Whether a lost delivery aborts even a transaction that has only acks.
             public boolean isAllOrNothing() {
                 return queue.isJms() || (consumer != null && consumer.hasOptions());
             }

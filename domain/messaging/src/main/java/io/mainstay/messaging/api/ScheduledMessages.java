@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Lists and deletes the messages that wait in a delayed exchange, such as that of
-/// [ScheduledDelivery]. Requires format level 6. Thread-safe; callbacks run on any thread.
+/// [ScheduledDelivery]. Thread-safe; callbacks run on any thread.
 public interface ScheduledMessages {
     /// Identifies a message within its exchange, and gives the order of delivery.
     record Id(long dueMs, long address) {

@@ -17,16 +17,11 @@ public interface Topology {
     CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change);
 
     /// Like [#change], but the outcome is [TopologyUpdate#CONDITION_FAILED] unless the condition holds
-    /// for the resource's [version][TopologyVersions]. This default checks only the local view; a node
-    /// lets the state machine decide.
+    /// for the resource's [version][TopologyVersions].
     ///
     /// @param change puts a virtual host, a policy, a permission or a limit
-    default CompletableFuture<Result<TopologyUpdate>> changeIf(
-            WriteCondition condition, TopologyChange change) {
-        return condition.holds(TopologyVersions.replacedBy(change, view()))
-                ? change(change)
-                : CompletableFuture.completedFuture(TopologyUpdate.CONDITION_FAILED);
-    }
+    CompletableFuture<Result<TopologyUpdate>> changeIf(
+            WriteCondition condition, TopologyChange change);
 
     /// Completes when [#view()] includes every change that was acknowledged on any node before this
     /// call. Without a leader this cannot be determined, and the future completes after two seconds

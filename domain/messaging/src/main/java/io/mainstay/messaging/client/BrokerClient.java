@@ -71,11 +71,6 @@ public final class BrokerClient {
     public BrokerClient(
             ClientServices services, MessagingClient.Identity identity, ClientTransport transport)
             throws ClientException {
-        if (!services.messaging().isFinalized()) {
-            throw new ClientException(
-                    Kind.UNAVAILABLE,
-                    "this protocol is available once all nodes are upgraded: run 'mainstay cluster finalize'");
-        }
         this.transport = transport;
         this.counters = services.messaging().traffic().of(transport.protocol());
         this.largeDeliveries =
@@ -196,9 +191,7 @@ public final class BrokerClient {
     public ClientXaResource xa() throws ClientException {
         if (xa == null) {
             if (!(messaging().xa() instanceof XaResourceManager manager)) {
-                throw new ClientException(
-                        Kind.UNSUPPORTED,
-                        "XA needs format level 6: upgrade all nodes and run 'mainstay cluster finalize'");
+                throw new ClientException(Kind.UNSUPPORTED, "XA is not available on this node");
             }
             xa = new ClientXaResource(this, manager);
         }

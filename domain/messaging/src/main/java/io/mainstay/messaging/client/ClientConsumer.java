@@ -2,7 +2,6 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -154,15 +153,9 @@ public final class ClientConsumer {
         return found;
     }
 
-    /// Adds headers to an unacked delivery; see [QueueConsumer#annotate]. Fails with `UNSUPPORTED`
-    /// until the cluster is finalized, and with `NOT_FOUND` if the consumer has lost the message.
+    /// Adds headers to an unacked delivery; see [QueueConsumer#annotate]. Fails with `NOT_FOUND`
+    /// if the consumer has lost the message.
     public CompletableFuture<Void> annotate(long tag, FieldTable headers) {
-        if (client.messaging().formatLevel() < FormatLevel.V0_4) {
-            return CompletableFuture.failedFuture(
-                    new ClientException(
-                            Kind.UNSUPPORTED,
-                            "A consumer can annotate messages after 'mainstay cluster finalize'"));
-        }
         CompletableFuture<Void> stored = new CompletableFuture<>();
         table.sequenceOf(tag)
                 .ifPresentOrElse(

@@ -1,6 +1,5 @@
 package io.mainstay.messaging.jms;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -82,8 +81,7 @@ final class JmsQueueProvisioner {
     /// itself may not, because its messages would return to it.
     boolean mayUseDeadLetterQueue(QueueView queue) {
         VhostView vhost = client.messaging().topology().view().vhost(queue.vhost());
-        return client.messaging().formatLevel() >= FormatLevel.V0_4
-                && queue.type() != QueueView.Type.STREAM
+        return queue.type() != QueueView.Type.STREAM
                 && !queue.name().equals(DEAD_LETTER_QUEUE)
                 && vhost != null
                 && vhost.bindingsTo(queue.name(), false).stream()

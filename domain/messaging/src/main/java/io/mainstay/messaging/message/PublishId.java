@@ -82,7 +82,7 @@ public record PublishId(String publisher, long sequence) {
         return new PublishId(publisher, ~number);
     }
 
-    /// Whether a queue must not take a missing old number for a duplicate. Needs format level 6.
+    /// Whether a queue must not take a missing old number for a duplicate.
     public boolean tracksGaps() {
         return sequence < 0;
     }

@@ -333,12 +333,10 @@ public final class MqttSender {
         }
         if (!batch.isEmpty()) {
             isStaging = true;
-            session.write(stageChange(outgoing), result -> onStaged(queue, batch, result));
+            session.write(
+                    new SessionChange.Stage(outgoing, true),
+                    result -> onStaged(queue, batch, result));
         }
-    }
-
-    private SessionChange stageChange(List<SessionChange.Outgoing> outgoing) {
-        return new SessionChange.Stage(outgoing, session.service.hasFormatLevel6.getAsBoolean());
     }
 
     private void onStaged(
@@ -348,7 +346,7 @@ public final class MqttSender {
             batch.forEach(delivery -> byPacketId.remove(delivery.packetId));
             releaseReplayMemory();
             if (batch.getFirst().weight > SessionChange.Stage.ALLOWANCE_BYTES) {
-                session.awaitRoom(stageChange(List.of()), this::endStaging);
+                session.awaitRoom(new SessionChange.Stage(List.of(), true), this::endStaging);
             } else {
                 session.transport.executeAfter(MqttSession.RETRY_MS, this::endStaging);
             }

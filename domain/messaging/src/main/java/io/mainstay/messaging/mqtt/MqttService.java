@@ -13,7 +13,6 @@ import io.mainstay.platform.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
 
@@ -35,20 +34,14 @@ public final class MqttService {
 
     final MemoryTree memory;
 
-    /// Whether the cluster's format level lets staged messages stay in the log, and has
-    /// [MqttStore#readFirstInOutbox].
-    final BooleanSupplier hasFormatLevel6;
-
     public MqttService(
             MqttStore store,
             TopicFanout fanout,
             Clock clock,
             long maxExpirySeconds,
-            MemoryTree memory,
-            BooleanSupplier hasFormatLevel6) {
+            MemoryTree memory) {
         this.heldFanout = memory.pool(PoolKind.MQTT_FANOUT);
         this.memory = memory;
-        this.hasFormatLevel6 = hasFormatLevel6;
         this.store = store;
         this.fanout = fanout;
         this.clock = clock;

@@ -181,9 +181,6 @@ public final class MqttSession {
 
     /// Waits for the messages that an old connection has in flight, so that they precede its will.
     private CompletableFuture<Void> prepareTakeover(SessionChange.Connect connect) {
-        if (!service.hasFormatLevel6.getAsBoolean()) {
-            return completedFuture(null);
-        }
         CompletableFuture<Void> prepared = new CompletableFuture<>();
         transport.executeAfter(
                 TAKEOVER_WAIT_MS,
@@ -222,9 +219,6 @@ public final class MqttSession {
 
     /// Returns whether the outbox may have messages of this client id below the sequence. Never fails.
     CompletableFuture<Boolean> hasOutboxMessagesBefore(long sequence) {
-        if (!service.hasFormatLevel6.getAsBoolean()) {
-            return completedFuture(false);
-        }
         var name = new MqttMachine.SessionName(vhost, clientId);
         return this.<Long>read(done -> service.store.readFirstInOutbox(name, done))
                 .thenApply(first -> first < sequence)

@@ -1,7 +1,6 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.memory.MemoryTree;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
@@ -13,7 +12,6 @@ import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Provides this node's queues to the sessions of other nodes.
@@ -24,7 +22,6 @@ record LocalQueueProvider(
         TopologyChangeNotifier topologyNotifier,
         Supplier<TopologyView> topology,
         MemoryTree memory,
-        IntSupplier formatLevel,
         MessagingClusterView nodes)
         implements ServedSessionManager.Backend {
 
@@ -63,12 +60,8 @@ record LocalQueueProvider(
         return nodes.silentMs().applyAsLong(node) == Long.MAX_VALUE;
     }
 
-    boolean hasDeliveryLimits() {
-        return formatLevel.getAsInt() >= FormatLevel.V0_4;
-    }
-
     @Override
-    public @Nullable RemoteDeliveryBudget deliveryBudget() {
-        return hasDeliveryLimits() ? RemoteDeliveryBudget.of(memory) : null;
+    public RemoteDeliveryBudget deliveryBudget() {
+        return RemoteDeliveryBudget.of(memory);
     }
 }

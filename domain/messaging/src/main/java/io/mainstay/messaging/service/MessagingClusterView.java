@@ -34,11 +34,6 @@ record MessagingClusterView(
         return node -> silentMs.applyAsLong(node) == 0;
     }
 
-    /// Returns the directory if it knows all raft groups, which it does from format level 5.
-    @Nullable GroupDirectory sharedDirectory() {
-        return directory != null && directory.isShared() ? directory : null;
-    }
-
     boolean isSingleNode() {
         return all.get().size() <= 1;
     }

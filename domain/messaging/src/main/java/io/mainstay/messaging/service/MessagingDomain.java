@@ -11,7 +11,6 @@ import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -48,7 +47,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 
 /// Plugs messaging into the node. The topology (exchanges, queues and bindings) is stored in
 /// `meta`, the cluster's metadata raft group. The queues' messages are stored in raft groups of the
@@ -157,30 +155,20 @@ public final class MessagingDomain implements Domain {
                 .isPresent();
     }
 
-    /// Whether all nodes can decode the boot command that keeps the resources shared with other
-    /// nodes.
-    private boolean supportsClusterAwareBoot() {
-        return context.placement().placement().level() >= FormatLevel.AUTHORITIES;
-    }
-
     /// Deletes the resources tied to the previous process's connections before any client can see
     /// them.
     @Override
     public void start(RaftGroups groups) throws IOException, InterruptedException {
         TopologyService service = new TopologyService(groups.meta(), groups.nodeId(), topology);
         StartupChangeRetrier.applyWithRetry(
-                () -> service.boot(hasNoReachablePeer() || !supportsClusterAwareBoot()),
+                () -> service.boot(hasNoReachablePeer()),
                 STARTUP_TIMEOUT,
                 this::hasUnreachablePeer,
                 context.platform().clock());
         context.services()
-                .find(ClusterManager.class)
-                .ifPresent(
-                        cluster -> service.enableClusterPlacement(() -> reachableNodes(cluster)));
-        context.services()
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
-        messaging.setFormatLevel(() -> context.placement().placement().level());
+        messaging.setFeatures(context.placement());
         messaging.setClusterClock(context.services().get(ClusterClock.class));
         if (!messaging.start(
                 context.services().get(ServiceRuntime.class),
@@ -211,11 +199,9 @@ public final class MessagingDomain implements Domain {
         service.setQueuePlacer(
                 new QueuePlacer(
                         groups.nodeId(),
-                        () -> context.placement().placement().level() >= FormatLevel.V0_3,
                         context.dataGroups()::view,
                         services.get(PlacementService.class)::ensureQueueGroups,
                         services.get(GroupDirectory.class)::leader));
-        messaging.setFinalizedCheck(service::isFinalized);
         IntPredicate reachable =
                 node ->
                         services.find(ClusterManager.class)
@@ -269,12 +255,6 @@ public final class MessagingDomain implements Domain {
         Set<Integer> former = new TreeSet<>(cluster.members().former().keySet());
         former.removeAll(cluster.members().byNode().keySet());
         return former;
-    }
-
-    private static Set<Integer> reachableNodes(ClusterManager cluster) {
-        return cluster.members().byNode().keySet().stream()
-                .filter(cluster::isReachable)
-                .collect(Collectors.toSet());
     }
 
     private void connectToPeers(PeerCalls calls, int self) {

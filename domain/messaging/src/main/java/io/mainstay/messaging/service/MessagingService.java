@@ -4,7 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.blocks.FileBlockStore;
-import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -29,8 +29,6 @@ import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
-import io.mainstay.messaging.queue.command.CommitRole;
-import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
@@ -63,10 +61,8 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Assembles messaging on this node's raft groups and implements [Messaging]. Each group that
@@ -106,8 +102,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final QueueTicker ticker;
     private volatile @Nullable Topology topology;
     private volatile @Nullable XaResourceManager xa;
-    private volatile BooleanSupplier finalized = () -> true;
-    private volatile IntSupplier formatLevel = () -> FormatLevel.NEWEST;
 
     /// Loads messages that are no longer in memory from disk. A queue has one read pending at a
     /// time and a stream two, so the backlog is bounded by the number of queues.
@@ -136,13 +130,9 @@ public final class MessagingService implements Messaging, AutoCloseable {
         this.memory = new QueueMemory(platform.memory().pool(PoolKind.QUEUE_CACHE));
         this.topics =
                 new TopicStreamService(
-                        platform.clock(),
-                        platform.memory().pool(PoolKind.STREAM_CACHE),
-                        () -> formatLevel.getAsInt());
+                        platform.clock(), platform.memory().pool(PoolKind.STREAM_CACHE));
         this.consumerTimeoutMs = consumerTimeout.toMillis();
-        this.router =
-                new QueueGroupRouter(
-                        platform, hosted, this::topology, () -> formatLevel.getAsInt(), discards);
+        this.router = new QueueGroupRouter(platform, hosted, this::topology, discards);
         this.ticker = new QueueTicker(hosted, router);
     }
 
@@ -196,7 +186,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         stats,
                         ticker,
                         readers,
-                        () -> formatLevel.getAsInt(),
                         () -> platform.random().nextLong(),
                         this::xa);
         ProposalBufferPool buffers = new ProposalBufferPool();
@@ -288,12 +277,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 kind,
                 nodes,
                 new LocalQueueProvider(
-                        hosted,
-                        topologyNotifier,
-                        this::topologyView,
-                        platform.memory(),
-                        () -> formatLevel.getAsInt(),
-                        nodes),
+                        hosted, topologyNotifier, this::topologyView, platform.memory(), nodes),
                 timeout,
                 ticker::requestTick);
     }
@@ -345,31 +329,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
     // --- API for heads ---------------------------------------------------------------------------
 
     /// Call before [#start].
-    void setFormatLevel(IntSupplier level) {
-        formatLevel = level;
+    void setFeatures(FeatureGate features) {
+        router.setFeatures(features);
     }
 
     /// Call before [#start].
     void setClusterClock(ClusterClock clock) {
-        router.setDelayClock(
-                () ->
-                        formatLevel.getAsInt() >= DelayStart.LEVEL && platform.clock().isTrusted()
-                                ? clock.read()
-                                : null);
-    }
-
-    void setFinalizedCheck(BooleanSupplier check) {
-        finalized = check;
-    }
-
-    @Override
-    public int formatLevel() {
-        return formatLevel.getAsInt();
-    }
-
-    @Override
-    public boolean isFinalized() {
-        return finalized.getAsBoolean();
+        router.setDelayClock(() -> platform.clock().isTrusted() ? clock.read() : null);
     }
 
     @Override
@@ -447,21 +413,16 @@ public final class MessagingService implements Messaging, AutoCloseable {
             int node,
             IntPredicate reachable,
             Executor thread) {
-        xa =
+        XaResourceManager manager =
                 new XaResourceManager(
                         tables, new LocalXaNode(node, reachable, router, platform), thread);
-        runtime.every(
-                XaResourceManager.SWEEP_INTERVAL,
-                () -> {
-                    if (xa() instanceof XaResourceManager manager) {
-                        manager.sweep();
-                    }
-                });
+        xa = manager;
+        runtime.every(XaResourceManager.SWEEP_INTERVAL, manager::sweep);
     }
 
     @Override
     public @Nullable XaResourceManager xa() {
-        return formatLevel.getAsInt() >= CommitRole.LEVEL ? xa : null;
+        return xa;
     }
 
     /// Returns the number of messages that wait for space in a queue, if this node leads it.

@@ -11,7 +11,6 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
@@ -130,8 +129,7 @@ public final class MqttDomain implements Domain {
                         services.get(TopicFanout.class),
                         clock,
                         context.settings().number(MAX_EXPIRY.key()),
-                        context.platform().memory(),
-                        () -> context.placement().placement().level() >= FormatLevel.V0_4);
+                        context.platform().memory());
         service.registerChecks(services.get(HealthChecks.class));
         services.register(MqttService.class, service);
         services.register(MqttAdmin.class, new MqttAdminService(machines));

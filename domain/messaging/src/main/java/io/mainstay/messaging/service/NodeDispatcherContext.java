@@ -9,9 +9,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.CommitId;
-import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
@@ -32,7 +30,6 @@ import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -51,7 +48,6 @@ record NodeDispatcherContext(
         QueueStatsRegistry stats,
         QueueTicker ticker,
         WorkerPool readers,
-        IntSupplier formatLevel,
         LongSupplier random,
         Supplier<@Nullable XaResourceManager> xa)
         implements DispatcherContext {
@@ -146,16 +142,6 @@ record NodeDispatcherContext(
             Durability level,
             Consumer<ProposalOutcome> done) {
         hosted.get(group).leaderIngress().proposeControl(commands, level, done);
-    }
-
-    @Override
-    public boolean supportsHandoffs() {
-        return formatLevel.getAsInt() >= QueueCommandCodec.HANDOFF_VERSION;
-    }
-
-    @Override
-    public boolean supportsAtomicCommits() {
-        return formatLevel.getAsInt() >= CommitRole.LEVEL;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
@@ -35,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Routes publishes and sessions to the leader of a queue's raft group: directly if only this node
@@ -55,10 +56,10 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
 
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
-    private final IntSupplier formatLevel;
     private final Discards discards;
     private volatile long nodeTimeoutMs;
     private volatile Supplier<Set<Integer>> lostGroups = Set::of;
+    private volatile FeatureGate features = FeatureGate.at(FormatLevel.NEWEST);
     private volatile DelayClock delayClock = DelayClock.GROUP_TIME;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
@@ -69,10 +70,8 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
             Platform platform,
             HostedQueueGroups hosted,
             Supplier<Topology> topology,
-            IntSupplier formatLevel,
             Discards discards) {
         this.discards = discards;
-        this.formatLevel = formatLevel;
         this.platform = platform;
         this.hosted = hosted;
         this.topology = topology;
@@ -97,12 +96,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                         kind,
                         localQueues,
                         new QueueLeaderLocator(
-                                hosted,
-                                cluster,
-                                topology,
-                                localQueues::hasDeliveryLimits,
-                                timeout.toMillis(),
-                                discards),
+                                hosted, cluster, topology, timeout.toMillis(), discards),
                         () -> cluster.isSingleNode() ? Set.of() : cluster.all().get(),
                         timeout,
                         platform);
@@ -168,8 +162,12 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     }
 
     @Override
-    public int formatLevel() {
-        return formatLevel.getAsInt();
+    public FeatureGate features() {
+        return features;
+    }
+
+    void setFeatures(FeatureGate gate) {
+        features = gate;
     }
 
     void setLostGroups(Supplier<Set<Integer>> source) {
@@ -221,7 +219,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     @Nullable QueuePlacement placement(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
         int hostNode = GroupKind.ownerNode(group);
-        GroupDirectory directory = nodes.sharedDirectory();
+        GroupDirectory directory = nodes.directory();
         if (directory != null && hostNode < 0 && !nodes.isSingleNode()) {
             GroupState state = directory.group(group);
             return state == null

@@ -18,8 +18,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -32,21 +30,17 @@ final class QueueLeaderLocator implements QueueClusterView {
     private final HostedQueueGroups hosted;
     private final MessagingClusterView nodes;
     private final Supplier<Topology> topology;
-    private final BooleanSupplier hasDeliveryLimits;
     private final long nodeTimeoutMs;
     private final Discards discards;
-    private final AtomicInteger roundRobin = new AtomicInteger();
 
     QueueLeaderLocator(
             HostedQueueGroups hosted,
             MessagingClusterView nodes,
             Supplier<Topology> topology,
-            BooleanSupplier hasDeliveryLimits,
             long nodeTimeoutMs,
             Discards discards) {
         this.nodeTimeoutMs = nodeTimeoutMs;
         this.discards = discards;
-        this.hasDeliveryLimits = hasDeliveryLimits;
         this.hosted = hosted;
         this.nodes = nodes;
         this.topology = topology;
@@ -54,7 +48,7 @@ final class QueueLeaderLocator implements QueueClusterView {
 
     @Override
     public @Nullable Leader leader(int group) {
-        GroupDirectory directory = nodes.sharedDirectory();
+        GroupDirectory directory = nodes.directory();
         if (directory == null || GroupKind.ownerNode(group) > 0) {
             return leaderWithoutDirectory(group);
         }
@@ -64,7 +58,6 @@ final class QueueLeaderLocator implements QueueClusterView {
                 : new Leader(state.leader(), state.term());
     }
 
-    /// For a replicated group without a local replica, tries the nodes round-robin.
     private @Nullable Leader leaderWithoutDirectory(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
         if (hostedGroup != null) {
@@ -72,13 +65,7 @@ final class QueueLeaderLocator implements QueueClusterView {
             return status.leader() < 0 ? null : new Leader(status.leader(), status.term());
         }
         int hostNode = GroupKind.ownerNode(group);
-        if (hostNode > 0) {
-            return new Leader(hostNode, 0);
-        }
-        List<Integer> all = List.copyOf(nodes.all().get());
-        return all.isEmpty()
-                ? null
-                : new Leader(all.get(Math.floorMod(roundRobin.getAndIncrement(), all.size())), 0);
+        return hostNode > 0 ? new Leader(hostNode, 0) : null;
     }
 
     @Override
@@ -102,11 +89,6 @@ final class QueueLeaderLocator implements QueueClusterView {
         return hostedGroup == null || !hostedGroup.group().status().voters().contains(nodes.self())
                 ? null
                 : hostedGroup.dispatcher();
-    }
-
-    @Override
-    public boolean supportsGetUpTo() {
-        return hasDeliveryLimits.getAsBoolean();
     }
 
     @Override

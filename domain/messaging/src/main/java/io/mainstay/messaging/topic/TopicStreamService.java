@@ -6,7 +6,6 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
-import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.leader.TopicWriter;
 import io.mainstay.platform.Clock;
 
@@ -15,19 +14,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Provides topic-backed streams to all sessions of the node. Thread-safe.
 public final class TopicStreamService {
 
     private final Clock clock;
-    private final IntSupplier formatLevel;
     private final MemoryPool readAheadBudget;
     private volatile Supplier<@Nullable TopicRecordAccess> records = () -> null;
 
-    public TopicStreamService(Clock clock, MemoryPool readAheadBudget, IntSupplier formatLevel) {
-        this.formatLevel = formatLevel;
+    public TopicStreamService(Clock clock, MemoryPool readAheadBudget) {
         this.readAheadBudget = readAheadBudget;
         this.clock = clock;
     }
@@ -49,11 +45,6 @@ public final class TopicStreamService {
 
     public TopicWriter writer() {
         return new RoundWriter(this);
-    }
-
-    /// Whether every node can move staged messages to their topic.
-    boolean supportsStaging() {
-        return formatLevel.getAsInt() >= QueueCommandCodec.HANDOFF_VERSION;
     }
 
     MemoryPool readAheadBudget() {

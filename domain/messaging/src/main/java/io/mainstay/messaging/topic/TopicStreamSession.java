@@ -12,7 +12,6 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
-import io.mainstay.messaging.queue.leader.CompletionCountdown;
 import io.mainstay.messaging.queue.session.PublishOutcomeAggregator;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// A [QueueSession] decorator that handles the operations on a [TopicBackedStream] through its
@@ -100,8 +98,7 @@ final class TopicStreamSession implements QueueSession {
         }
         boolean hasId = message.handoffId() != null || message.publishId() != null;
         for (TopicBackedStream topic : topics) {
-            if (hasId && streams.supportsStaging()
-                    || staging != null && staging.isStaging(topic.stream())) {
+            if (hasId || (staging != null && staging.isStaging(topic.stream()))) {
                 staging().publish(topic, message, joined, sequence);
             } else {
                 publisher().publish(topic, message, streams.nowMs(), joined, sequence);
@@ -269,58 +266,11 @@ final class TopicStreamSession implements QueueSession {
         }
         Transaction rest =
                 new Transaction(transaction.publishes(), settlements, transaction.xaPart());
-        if (streams.supportsStaging() && !rest.publishes().isEmpty()) {
-            staging().commit(rest, done);
+        if (rest.publishes().isEmpty()) {
+            delegate.commit(rest, done);
         } else {
-            commitTopicsFirst(rest, done);
+            staging().commit(rest, done);
         }
-    }
-
-    /// Without staging, a failure between the two steps redelivers the messages that were to be settled.
-    private void commitTopicsFirst(Transaction transaction, Consumer<Boolean> done) {
-        List<Transaction.PendingSettlement> settlements = transaction.settlements();
-        List<Transaction.PendingPublish> nonTopic = new ArrayList<>();
-        AtomicBoolean stored = new AtomicBoolean(true);
-        CompletionCountdown pending =
-                new CompletionCountdown(
-                        () -> {
-                            if (!stored.get()) {
-                                done.accept(false);
-                            } else if (nonTopic.isEmpty() && settlements.isEmpty()) {
-                                done.accept(true);
-                            } else {
-                                delegate.commit(new Transaction(nonTopic, settlements), done);
-                            }
-                        });
-        for (Transaction.PendingPublish each : transaction.publishes()) {
-            List<QueueView> queueTargets =
-                    each.targets().stream()
-                            .filter(item -> !TopicBackedStream.isTopicBacked(item))
-                            .toList();
-            if (!queueTargets.isEmpty()) {
-                nonTopic.add(new Transaction.PendingPublish(each.message(), queueTargets));
-            }
-            for (QueueView target : each.targets()) {
-                TopicBackedStream topic = TopicBackedStream.of(target);
-                if (topic != null) {
-                    Runnable onOutcome = pending.addTask();
-                    publisher()
-                            .publish(
-                                    topic,
-                                    each.message(),
-                                    streams.nowMs(),
-                                    (sequence, outcome) -> {
-                                        if (outcome != PublishOutcome.CONFIRMED) {
-                                            stored.set(false);
-                                        }
-                                        onOutcome.run();
-                                    },
-                                    0);
-                }
-            }
-        }
-        publisher().flush();
-        pending.countDown();
     }
 
     @Override

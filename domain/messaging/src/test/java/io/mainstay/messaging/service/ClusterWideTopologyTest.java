@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.PersistentMap;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.messaging.api.Topology;
@@ -49,6 +50,12 @@ class ClusterWideTopologyTest {
             CompletableFuture<Result<TopologyUpdate>> response = new CompletableFuture<>();
             changes.add(response);
             return response;
+        }
+
+        @Override
+        public CompletableFuture<Result<TopologyUpdate>> changeIf(
+                WriteCondition condition, TopologyChange change) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

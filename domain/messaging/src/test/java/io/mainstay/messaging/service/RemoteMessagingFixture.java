@@ -14,6 +14,7 @@ import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteDeliveryBudget;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
@@ -119,6 +120,11 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
 
     /// The local queues of a node that leads nothing.
     private static final class NoLocalQueues implements ServedSessionManager.Backend {
+        @Override
+        public RemoteDeliveryBudget deliveryBudget() {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public boolean isLeader(int group) {
             return false;

@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
@@ -134,6 +135,12 @@ final class FakeMessaging implements Messaging, Topology {
     @Override
     public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
         return CompletableFuture.completedFuture(apply(new TopologyCommand.ApplyChange(1, change)));
+    }
+
+    @Override
+    public CompletableFuture<Result<TopologyUpdate>> changeIf(
+            WriteCondition condition, TopologyChange change) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -195,11 +195,7 @@ final class PublisherLink extends ReceivingLink {
     private ComposedMessage toStored(MessageSections sections, NodeAddress address, long nowMs)
             throws ClientException {
         return MessageImporter.toStored(
-                sections,
-                address,
-                isTopic(address) ? connection.jms().origin() : null,
-                nowMs,
-                connection.client().messaging().formatLevel());
+                sections, address, isTopic(address) ? connection.jms().origin() : null, nowMs);
     }
 
     /// Stores a message in all parts of a composite destination, or in none.

@@ -226,11 +226,6 @@ public final class AdminFixture implements AutoCloseable {
                 .routes();
     }
 
-    /// Simulates a cluster whose upgrade is not finalized.
-    void limitFormatLevel(int level) {
-        groups.limitFormatLevel(() -> level);
-    }
-
     public int port() {
         return head.port();
     }

@@ -107,7 +107,7 @@ public sealed interface SessionChange {
 
     /// Moves messages into the session. Returns 1 for each, or 0 if any session has staged it before.
     ///
-    /// @param staysInLog whether the session keeps only the location of each message. Requires format level 6
+    /// @param staysInLog whether the session keeps only the location of each message. False only in entries below format level 6
     @Tag({StageCodec.COPIED, StageCodec.IN_LOG})
     @CodedBy(StageCodec.class)
     record Stage(List<Outgoing> messages, boolean staysInLog) implements SessionChange, Leveled {

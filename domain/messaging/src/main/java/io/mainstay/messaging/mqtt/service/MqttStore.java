@@ -227,13 +227,12 @@ public final class MqttStore implements AutoCloseable {
         service.read(GROUP, SESSION, name, done);
     }
 
-    /// Reads [MqttMachine#firstInOutbox]. Requires format level 6.
+    /// Reads [MqttMachine#firstInOutbox].
     public void readFirstInOutbox(SessionName name, Consumer<Result<Long>> done) {
         service.read(GROUP, FIRST_IN_OUTBOX, name, done);
     }
 
-    /// Calls [SessionLog.Holder#prepareTakeover] on the session's connection, at any node. Requires
-    /// format level 6.
+    /// Calls [SessionLog.Holder#prepareTakeover] on the session's connection, at any node.
     ///
     /// @param done receives false if the connection may still have publishes in flight. A node that is
     ///     down has none. A connection of this node has no timeout

@@ -11,7 +11,7 @@ public interface DelayClock {
     /// Uses the raft group's time alone.
     DelayClock GROUP_TIME = () -> null;
 
-    /// Returns `null` below [DelayStart#LEVEL], and until this node knows the cluster's time.
+    /// Returns `null` until this node knows the cluster's time.
     @Nullable ClockReading read();
 
     /// Returns the [DelayStart] of a message that is published now.

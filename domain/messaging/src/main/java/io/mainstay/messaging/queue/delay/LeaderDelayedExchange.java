@@ -4,7 +4,6 @@ import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
-import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.RoutedMessage;
@@ -60,13 +59,9 @@ final class LeaderDelayedExchange {
     /// The delay before a failed publish or proposal is retried.
     static final long RETRY_BACKOFF_MS = 100;
 
-    private static final long WARNING_INTERVAL_MS = 60_000;
-    private static final int MAX_LOGGED_QUEUES = 10;
-
     private final DelayedExchangeContext context;
     private final DelayedExchangeManager manager;
     private final QueueView view;
-    private final FullQueueBacklog backlog;
     private @Nullable DelayedExchangeState state;
     private long duplicatesBaseline;
 
@@ -87,8 +82,6 @@ final class LeaderDelayedExchange {
     private long[] routedKeys = new long[64];
     private int routedKeyCount;
     private long nextDueMs = Long.MAX_VALUE;
-    private long nextWarningMs;
-    private long nextMissWarningMs;
 
     private record ReadRequest(DelayedMessage message, long[] chunks) {}
 
@@ -100,7 +93,6 @@ final class LeaderDelayedExchange {
         this.context = context;
         this.manager = manager;
         this.view = view;
-        this.backlog = new FullQueueBacklog(context, () -> manager.markDirty(this));
     }
 
     QueueView view() {
@@ -123,7 +115,6 @@ final class LeaderDelayedExchange {
     void close() {
         closed = true;
         state = null;
-        backlog.close();
         deletions
                 .values()
                 .forEach(
@@ -209,7 +200,6 @@ final class LeaderDelayedExchange {
         waiting.forEach(
                 message -> {
                     if (inFlight.containsKey(message.address())
-                            || backlog.contains(message)
                             || unreadable.contains(message.address())) {
                         return true;
                     }
@@ -318,7 +308,7 @@ final class LeaderDelayedExchange {
                         0,
                         null),
                 List.copyOf(targets),
-                (sequence, outcome) -> onPublished(message, targets, outcome));
+                (sequence, outcome) -> onPublished(message, outcome));
     }
 
     private Set<QueueView> targets(StoredMessage message, MessageProperties properties) {
@@ -352,79 +342,26 @@ final class LeaderDelayedExchange {
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 
-    private void onPublished(
-            DelayedMessage message, Set<QueueView> targets, PublishOutcome outcome) {
+    /// A full queue parks the message, so any other outcome than a confirm needs a retry.
+    private void onPublished(DelayedMessage message, PublishOutcome outcome) {
         if (closed) {
             return;
         }
-        if (outcome == PublishOutcome.FAILED) {
-            retryAfter(RETRY_BACKOFF_MS, message);
-        } else if (outcome == PublishOutcome.REJECTED && waitsForSpace(message, targets)) {
-            waitForSpace(message, targets.iterator().next());
-        } else {
-            if (outcome == PublishOutcome.REJECTED && isScheduler()) {
-                reportMissed(targets);
-            }
-            // Do not retry if a full queue rejected the message: the other queues have stored it.
+        if (outcome == PublishOutcome.CONFIRMED) {
             markRouted(message);
+        } else {
+            retryLater(message);
         }
-    }
-
-    /// Returns whether this is a scheduled message that no queue has, and that its queue can ever hold.
-    private boolean waitsForSpace(DelayedMessage message, Set<QueueView> targets) {
-        QueueSettings limits = targets.iterator().next().settings();
-        return isScheduler()
-                && targets.size() == 1
-                && limits.overflow() == QueueSettings.Overflow.REJECT_PUBLISH
-                && limits.maxLength() != 0
-                && (limits.maxBytes() < 0 || message.bodyBytes() <= limits.maxBytes());
     }
 
     private boolean isScheduler() {
         return view.name().equals(ScheduledDelivery.EXCHANGE);
     }
 
-    private void waitForSpace(DelayedMessage message, QueueView queue) {
-        reportFull(queue);
-        if (backlog.park(message, queue.id())) {
-            removeInFlight(message.address());
-            manager.markDirty(this);
-        } else {
-            retryAfter(FullQueueBacklog.BACKOFF_MS, message);
-        }
-    }
-
-    private void reportMissed(Set<QueueView> targets) {
-        if (context.nowMs() >= nextMissWarningMs) {
-            nextMissWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
-            LOG.warn(
-                    "A full queue missed a scheduled message in vhost '{}'. Targets that reject publishes when full: {}",
-                    view.vhost(),
-                    targets.stream()
-                            .filter(
-                                    queue ->
-                                            queue.settings().overflow()
-                                                    != QueueSettings.Overflow.DROP_HEAD)
-                            .map(QueueView::name)
-                            .limit(MAX_LOGGED_QUEUES)
-                            .toList());
-        }
-    }
-
-    private void reportFull(QueueView queue) {
-        if (context.nowMs() >= nextWarningMs) {
-            nextWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
-            LOG.warn(
-                    "Scheduled messages are waiting for space in queue '{}' in vhost '{}'",
-                    queue.name(),
-                    queue.vhost());
-        }
-    }
-
     /// The message stays in flight meanwhile, which limits the rate of retries.
-    private void retryAfter(long backoffMs, DelayedMessage message) {
+    private void retryLater(DelayedMessage message) {
         context.runAt(
-                context.nowMs() + backoffMs,
+                context.nowMs() + RETRY_BACKOFF_MS,
                 () -> {
                     removeInFlight(message.address());
                     manager.markDirty(this);
@@ -432,7 +369,6 @@ final class LeaderDelayedExchange {
     }
 
     private void markRouted(DelayedMessage message) {
-        backlog.onRouted(message);
         if (routedKeyCount == routedKeys.length) {
             routedKeys = Arrays.copyOf(routedKeys, routedKeyCount * 2);
         }

@@ -126,9 +126,7 @@ final class ConsumerAnnotations {
                 sequence,
                 FieldTableCodec.encode(
                         of(sequence).with(MessageHeaders.UNFAILED_RETURNS, before + 1)));
-        if (queue.dispatcher.context().supportsHandoffs()) {
-            queue.dispatcher.enqueueCommand(commandOf(sequence));
-        }
+        queue.dispatcher.enqueueCommand(commandOf(sequence));
     }
 
     private FieldTable of(long sequence) {

@@ -55,8 +55,8 @@ final class DeadLetterPublisher {
     /// messages stay in their queue, and the dead letters of consumer rejects wait to be published.
     private static final int MAX_PENDING = 1_024;
 
-    /// The maximum number of rejected publishes that wait in memory, below the format level of
-    /// handoffs. Further ones are dropped; their publishers already know of the rejection.
+    /// The maximum number of rejected publishes that wait in memory, because the state machine has
+    /// not kept them. Further ones are dropped; their publishers already know of the rejection.
     private static final int MAX_REJECTED = 65_536;
 
     private static final int READ_BYTES = 256 << 10;

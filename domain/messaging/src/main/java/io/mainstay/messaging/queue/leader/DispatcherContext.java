@@ -59,14 +59,6 @@ public interface DispatcherContext {
             Durability durability,
             Consumer<ProposalOutcome> done);
 
-    /// Returns whether the cluster's format level allows [QueueCommand.BeginHandoff].
-    boolean supportsHandoffs();
-
-    /// Returns whether the cluster's format level makes every transaction all or nothing.
-    default boolean supportsAtomicCommits() {
-        return true;
-    }
-
     /// Returns the ingress that reaches a group's leader on any node.
     QueueIngress forwardingIngress(int group);
 

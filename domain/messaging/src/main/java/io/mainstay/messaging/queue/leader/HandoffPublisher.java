@@ -29,8 +29,7 @@ import java.util.List;
 /// 2. The message is published with that id, which its targets deduplicate. A full one parks it.
 /// 3. The caller settles the message in its source, which also removes the id.
 ///
-/// A retry, by this leader or a later one, finds the id and repeats step 2. Below the format level
-/// of handoffs, messages have no id, and a retry duplicates them. Apply thread only.
+/// A retry, by this leader or a later one, finds the id and repeats step 2. Apply thread only.
 final class HandoffPublisher {
 
     /// The maximum number of handoffs that begin in one log entry.
@@ -89,14 +88,13 @@ final class HandoffPublisher {
     }
 
     private void beginBatch() {
-        boolean isSupported = dispatcher.context().supportsHandoffs();
         List<Handoff> batch = new ArrayList<>();
         List<QueueCommand> commands = new ArrayList<>();
         Durability durability = Durability.LEADER_MEMORY;
         while (batch.size() < MAX_BATCH && waiting.poll() instanceof Request request) {
             HandoffSource source = request.source;
             HandoffId id = loggedId(request);
-            if (source != null && id == null && isSupported) {
+            if (source != null && id == null) {
                 BeginHandoff begin = ids.assign(source);
                 id = begin.id();
                 commands.add(begin);

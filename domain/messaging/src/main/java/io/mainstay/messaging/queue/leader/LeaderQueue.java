@@ -345,7 +345,6 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 view.settings().deadLetterExchange() != null
                         || (entry(sequence).expiresMs() >= 0
                                 && view.durable()
-                                && dispatcher.context().supportsHandoffs()
                                 && !deadLetters.lacksJmsDeadLetterQueue()),
                 false);
         return true;

@@ -145,11 +145,6 @@ public final class LeaderQueueRegistry {
         dispatcher.runIteration();
     }
 
-    /// Logs the queue's limits again, with the settings that the current format level allows.
-    void reopen(QueueView view) {
-        housekeeper.open(view);
-    }
-
     /// Returns the number of messages that wait for space in a queue that this node leads. Any thread.
     public long parkedCount(long queue) {
         return parkedCounts.getOrDefault(queue, 0L);

@@ -92,19 +92,13 @@ final class QueueCommitStep {
         Map<Long, PendingSettlements> acks = new TreeMap<>();
         boolean ownsAcked = true;
         List<QueueCommand> commands = new ArrayList<>();
-        boolean isAtomic = dispatcher.context().supportsAtomicCommits();
         for (PendingSettlement item : settles) {
             AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());
             if (queue == null) {
                 continue;
             }
-            if (!queue.logsAcks() || !(item.isLogged() || (item.isReject() && isAtomic))) {
+            if (!queue.logsAcks() || !(item.isLogged() || item.isReject())) {
                 deferred.add(item);
-                if (item.isReject()
-                        && queue instanceof LeaderQueue leader
-                        && leader.filter != null) {
-                    leader.filter.onRemoved(item.sequence());
-                }
             } else if (take(queue, item)) {
                 acked.add(new AckedMessage(queue, item.sequence()));
                 owners.add(ownerOf(item));
@@ -129,15 +123,12 @@ final class QueueCommitStep {
             prefix.add(numbered);
         }
         long bytes = encodedBytes(messages, commands);
-        boolean isStrict =
-                CommitRole.keepsDeliveries(role)
-                        || isStrict()
-                        || (isAtomic && dependsOnDeliveries());
+        boolean isStrict = CommitRole.keepsDeliveries(role) || isStrict() || dependsOnDeliveries();
 
         // Acks make space only if they precede the messages, or if the commit has two phases.
         boolean countsAcks = bytes <= Proposal.MAX_BYTES / 2 || role != null;
         long[] space = neededSpace(countsAcks);
-        if (isStrict || tracksGaps() || space.length > 0 && isAtomic) {
+        if (isStrict || tracksGaps() || space.length > 0) {
             boolean mayCommit =
                     (ownsAcked || !isStrict)
                             && dispatcher.publisherReservations().reserve(this, messages);

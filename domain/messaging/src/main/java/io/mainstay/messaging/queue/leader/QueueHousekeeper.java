@@ -6,7 +6,6 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.QueueMachine;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /// Proposes the commands that the leader of a raft group with queues needs without a client
@@ -31,13 +30,10 @@ final class QueueHousekeeper {
     /// Opens the queue before any client can publish to it. The log preserves that order.
     void open(QueueView view) {
         RejectLimits limits = RejectLimits.of(view.settings());
-        List<QueueCommand> commands = new ArrayList<>();
-        commands.add(new QueueCommand.Open(view.id(), limits.length(), limits.bytes()));
-        if (dispatcher.context().supportsHandoffs()) {
-            commands.add(new QueueCommand.KeepRejected(view.id(), limits.deadLetters()));
-        }
         dispatcher.proposeControl(
-                commands,
+                List.of(
+                        new QueueCommand.Open(view.id(), limits.length(), limits.bytes()),
+                        new QueueCommand.KeepRejected(view.id(), limits.deadLetters())),
                 view.durable() ? Durability.QUORUM_FSYNC : Durability.LEADER_MEMORY,
                 outcome -> {
                     if (!(outcome instanceof ProposalOutcome.Applied)) {

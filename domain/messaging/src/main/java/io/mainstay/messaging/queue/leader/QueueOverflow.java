@@ -13,7 +13,6 @@ final class QueueOverflow {
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
     private final DeadLetterPublisher deadLetters;
-    private boolean isReopened;
 
     /// The argument of the last [QueueCommand.PurgeParked], which may not be applied yet.
     private long[] purgedUpTo = new long[0];
@@ -52,15 +51,11 @@ final class QueueOverflow {
         return false;
     }
 
-    /// Dead-letters a rejected publish that the state machine has not kept, because the queue was
-    /// opened below the format level of handoffs.
+    /// Dead-letters a rejected publish that the state machine has not kept, because it has not yet
+    /// applied the queue's [QueueCommand.KeepRejected].
     void onPublishRejected(RejectedMessage message) {
         if (RejectLimits.of(queue.view.settings()).deadLetters() && !queue.isClosed()) {
             deadLetters.add(message);
-            if (!isReopened && dispatcher.context().supportsHandoffs()) {
-                isReopened = true;
-                dispatcher.queues().reopen(queue.view);
-            }
         }
     }
 

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Pauses dead-lettering and the routing of delayed messages before a planned transfer of the
 /// leadership. Both publish a message and then settle it, so a new leader in between would publish
-/// it again. Below format level 6, targets do not deduplicate it; see [HandoffPublisher]. The pause expires if the transfer fails. Apply thread only.
+/// it again. Its earlier targets deduplicate it (see [HandoffPublisher]), but the new leader routes
+/// it with the current bindings. The pause expires if the transfer fails. Apply thread only.
 final class RepublishPause {
 
     /// The time that a transfer may take after its preparation.

@@ -69,7 +69,7 @@ final class StagingStream extends StreamQueue {
         }
         if (level.live() == 0) {
             status = Status.OK;
-        } else if (!busy && dispatcher.context().supportsHandoffs()) {
+        } else if (!busy) {
             advance(level);
         }
         dispatcher.queues().reportParked(view.id(), status == Status.OK ? rejected : level.live());

@@ -61,11 +61,8 @@ final class UnroutedDeadLetters {
                 queue.requeuer.release(sequence, false);
                 return;
             }
-            if (dispatcher.context().supportsHandoffs()) {
-                dispatcher.enqueueCommand(
-                        BeginHandoff.withoutId(queue.view.id(), sequence, reason));
-                dispatcher.flushSettlements();
-            }
+            dispatcher.enqueueCommand(BeginHandoff.withoutId(queue.view.id(), sequence, reason));
+            dispatcher.flushSettlements();
         }
         revision = kept.isEmpty() ? triedRevision : Math.min(revision, triedRevision);
         kept.put(sequence, reason);

@@ -7,7 +7,7 @@ import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 
-/// Encodes a [SessionRequest.Consume]. The options of its spec come last, because 0.2.0 has none.
+/// Encodes a [SessionRequest.Consume]. The options of its spec come last, and only if it has any.
 final class ConsumeCodec {
 
     static final int TAG = 2;

@@ -30,11 +30,6 @@ public interface QueueClusterView {
         return null;
     }
 
-    /// Whether all nodes know [SessionRequest.GetUpTo].
-    default boolean supportsGetUpTo() {
-        return false;
-    }
-
     /// Whether the topology's raft group has a leader that this node reaches.
     default boolean canChangeTopology() {
         return false;

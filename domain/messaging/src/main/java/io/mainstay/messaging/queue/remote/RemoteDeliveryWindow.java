@@ -3,8 +3,6 @@ package io.mainstay.messaging.queue.remote;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 
-import org.jspecify.annotations.Nullable;
-
 /// Limits the deliveries in transit to a remote consumer or buffered on its node: 1 MiB, plus one
 /// delivery of any size. Thread-safe.
 ///
@@ -42,11 +40,10 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
         GRANTED
     }
 
-    private record Memory(
-            RemoteDeliveryBudget budget, MemoryAccount ahead, MemoryAccount transfers) {}
-
     private final Listener listener;
-    private final @Nullable Memory memory;
+    private final RemoteDeliveryBudget budget;
+    private final MemoryAccount ahead;
+    private final MemoryAccount transfers;
 
     private long bytes;
     private boolean closed;
@@ -58,16 +55,11 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
     private long lastOffer;
     private int offeredBytes;
 
-    /// @param budget `null` while the cluster may have nodes that do not know offers
-    RemoteDeliveryWindow(@Nullable RemoteDeliveryBudget budget, Listener listener) {
+    RemoteDeliveryWindow(RemoteDeliveryBudget budget, Listener listener) {
         this.listener = listener;
-        this.memory =
-                budget == null
-                        ? null
-                        : new Memory(
-                                budget,
-                                new MemoryAccount(budget.ahead()),
-                                new MemoryAccount(budget.transfers(), listener::onRoom));
+        this.budget = budget;
+        this.ahead = new MemoryAccount(budget.ahead());
+        this.transfers = new MemoryAccount(budget.transfers(), listener::onRoom);
     }
 
     static long cost(int bodyBytes) {
@@ -76,37 +68,36 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
 
     @Override
     public synchronized boolean tryAcquire(int bodyBytes) {
-        if (!hasSpace() || (memory != null && !tryCharge(memory, bodyBytes))) {
+        if (!hasSpace() || !tryCharge(bodyBytes)) {
             return false;
         }
         bytes += cost(bodyBytes);
         return true;
     }
 
-    private boolean tryCharge(Memory shared, int bodyBytes) {
+    private boolean tryCharge(int bodyBytes) {
         long cost = cost(bodyBytes);
         if (offerState != OfferState.NONE && bodyBytes == offeredBytes) {
             boolean isAdmitted =
                     offerState == OfferState.GRANTED
-                            && (cost < CREDIT_BYTES || shared.transfers.addOrWait(cost));
+                            && (cost < CREDIT_BYTES || transfers.addOrWait(cost));
             if (isAdmitted) {
                 offerState = OfferState.NONE;
             }
             return isAdmitted;
         }
         boolean hasBacklog = bytes >= CREDIT_BYTES;
-        boolean isSmall = bodyBytes <= shared.budget.smallBodyBytes();
-        long usedBytes = shared.budget.ahead().usedBytes();
+        boolean isSmall = bodyBytes <= budget.smallBodyBytes();
+        long usedBytes = budget.ahead().usedBytes();
         if ((!hasBacklog && isSmall && cost <= CREDIT_BYTES)
-                || (usedBytes + cost <= shared.budget.maxAheadBytes()
-                        && shared.ahead.tryAdd(cost))) {
+                || (usedBytes + cost <= budget.maxAheadBytes() && ahead.tryAdd(cost))) {
             return true;
         }
         if (bytes < SMALL_WINDOW_BYTES
                 && isSmall
-                && usedBytes / 2 < shared.budget.maxAheadBytes()
-                && !shared.budget.ahead().isOverdrawn()) {
-            shared.ahead.add(cost);
+                && usedBytes / 2 < budget.maxAheadBytes()
+                && !budget.ahead().isOverdrawn()) {
+            ahead.add(cost);
             return true;
         }
         if (hasBacklog) {
@@ -127,7 +118,7 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
                 && switch (offerState) {
                     case NONE -> true;
                     case SENT -> false;
-                    case GRANTED -> memory == null || memory.transfers.hasRoomOrWait();
+                    case GRANTED -> transfers.hasRoomOrWait();
                 };
     }
 
@@ -147,18 +138,16 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
     /// Accounts for deliveries that are already buffered on the remote node.
     synchronized void reserve(long waitingBytes) {
         bytes += waitingBytes;
-        if (memory != null && bytes >= CREDIT_BYTES) {
-            memory.ahead.add(waitingBytes);
+        if (bytes >= CREDIT_BYTES) {
+            ahead.add(waitingBytes);
         }
     }
 
     /// Stops deliveries, because they can no longer reach the remote node.
     synchronized void close() {
         closed = true;
-        if (memory != null) {
-            memory.ahead.close();
-            memory.transfers.close();
-        }
+        ahead.close();
+        transfers.close();
     }
 
     /// Adds credit for deliveries that were forwarded to the client.
@@ -166,12 +155,10 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
     /// @return whether this unblocks a waiting delivery
     synchronized boolean addCredit(long forwardedBytes) {
         bytes -= forwardedBytes;
-        if (memory != null) {
-            // No further credit may follow below the threshold.
-            long keptBytes = bytes < CREDIT_BYTES ? 0 : bytes;
-            memory.transfers.release(keptBytes == 0 ? Long.MAX_VALUE : forwardedBytes);
-            memory.ahead.release(Math.max(0, memory.ahead.heldBytes() - keptBytes));
-        }
+        // No further credit may follow below the threshold.
+        long keptBytes = bytes < CREDIT_BYTES ? 0 : bytes;
+        transfers.release(keptBytes == 0 ? Long.MAX_VALUE : forwardedBytes);
+        ahead.release(Math.max(0, ahead.heldBytes() - keptBytes));
         boolean opens = blocked && bytes < MAX_BYTES && !closed;
         blocked &= !opens;
         return opens;

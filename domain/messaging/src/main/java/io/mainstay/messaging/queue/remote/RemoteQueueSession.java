@@ -163,7 +163,7 @@ final class RemoteQueueSession
 
     @Override
     public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
-        boolean isLimited = maxBodyBytes != Integer.MAX_VALUE && manager.supportsGetUpTo();
+        boolean isLimited = maxBodyBytes != Integer.MAX_VALUE;
         call(
                 queue,
                 call ->

@@ -254,10 +254,6 @@ public final class RemoteSessionManager {
         return cluster.revision();
     }
 
-    boolean supportsGetUpTo() {
-        return cluster.supportsGetUpTo();
-    }
-
     /// Returns how long the channel has been waiting for a leader; 0 if it is not waiting.
     long waitedMs(LeaderChannel channel) {
         Long since = awaitingLeader.get(channel);

@@ -19,14 +19,11 @@ final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Lis
     private final RemoteDeliveryWindow window;
     private @Nullable QueueConsumer consumer;
     private long deliveryCount;
-    private final boolean hasLevel6;
 
-    /// @param budget `null` below format level 6
-    ServedConsumer(ServedSession session, long number, @Nullable RemoteDeliveryBudget budget) {
+    ServedConsumer(ServedSession session, long number, RemoteDeliveryBudget budget) {
         this.window = new RemoteDeliveryWindow(budget, this);
         this.session = session;
         this.number = number;
-        this.hasLevel6 = budget != null;
     }
 
     void attach(QueueConsumer local) {
@@ -96,9 +93,7 @@ final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Lis
 
     @Override
     public void onStandbyChanged(QueueConsumer source) {
-        if (hasLevel6) {
-            session.respond(new SessionResponse.Standby(number, source.isStandby()));
-        }
+        session.respond(new SessionResponse.Standby(number, source.isStandby()));
     }
 
     @Override

@@ -103,7 +103,7 @@ final class ServedSession {
         LocalQueueSession known = session;
         if (known == null) {
             known = backend.openLocalSession(group, this::executeAndFlush);
-            // The negated queue id is no consumer's number, so an older node ignores it.
+            // The negated queue id is no consumer's number.
             known.setFetchTimeoutListener(
                     (queue, sequence, timeoutMs) ->
                             respond(new SessionResponse.TimedOut(-queue, sequence, timeoutMs)));

@@ -74,10 +74,8 @@ public final class ServedSessionManager {
             return false;
         }
 
-        /// Returns the memory for a new consumer's deliveries; `null` below format level 6.
-        default @Nullable RemoteDeliveryBudget deliveryBudget() {
-            return null;
-        }
+        /// Returns the memory for a new consumer's deliveries.
+        RemoteDeliveryBudget deliveryBudget();
     }
 
     /// @param executor must run tasks sequentially; no task blocks

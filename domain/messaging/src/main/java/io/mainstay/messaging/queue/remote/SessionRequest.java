@@ -68,7 +68,7 @@ sealed interface SessionRequest {
     @Tag(3)
     record Settle(long consumer, Settlement settlement, long[] ranges) implements SessionRequest {}
 
-    /// See [io.mainstay.messaging.api.QueueConsumer#annotate]. Since format level 6.
+    /// See [io.mainstay.messaging.api.QueueConsumer#annotate].
     @Tag(26)
     record Annotate(long call, long consumer, long sequence, FieldTable headers)
             implements SessionRequest {}
@@ -77,15 +77,14 @@ sealed interface SessionRequest {
     @Tag(4)
     record Credit(long consumer, long bytes) implements SessionRequest {}
 
-    /// Sets the credit of a credited consumer. Since format level 5.
+    /// Sets the credit of a credited consumer.
     ///
     /// @param limit the total number of deliveries allowed since [Consume]
     /// @param drain 0, or the number that [SessionResponse.Drained] returns
     @Tag(20)
     record Flow(long consumer, long limit, long drain) implements SessionRequest {}
 
-    /// Accepts a [SessionResponse.Offer]: the node can forward that delivery at once. Since format
-    /// level 6.
+    /// Accepts a [SessionResponse.Offer]: the node can forward that delivery at once.
     @Tag(21)
     record Grant(long consumer, long offer) implements SessionRequest {}
 
@@ -99,7 +98,7 @@ sealed interface SessionRequest {
     @Tag(6)
     record Get(long call, long queue, boolean autoAck) implements SessionRequest {}
 
-    /// A [Get] that may be answered with [SessionResponse.TooLarge]. Since format level 6.
+    /// A [Get] that may be answered with [SessionResponse.TooLarge].
     @Tag(22)
     record GetUpTo(long call, long queue, boolean autoAck, int maxBodyBytes)
             implements SessionRequest {}
@@ -147,7 +146,7 @@ sealed interface SessionRequest {
         }
     }
 
-    /// A step of a two-phase commit. Since format level 6.
+    /// A step of a two-phase commit.
     @Tag(23)
     record CommitPhase(CommitRole role, Commit commit) implements SessionRequest {}
 

@@ -42,7 +42,6 @@ sealed interface SessionResponse {
     record Drained(long consumer, long drain) implements SessionResponse {}
 
     /// Asks for a [SessionRequest.Grant], and replaces earlier offers; see [RemoteDeliveryWindow].
-    /// Since format level 6.
     @Tag(16)
     record Offer(long consumer, long offer, int bodyBytes) implements SessionResponse {}
 
@@ -50,7 +49,7 @@ sealed interface SessionResponse {
     @Tag(17)
     record OfferWithdrawn(long consumer, long offer) implements SessionResponse {}
 
-    /// Reports whether another consumer is the single active one. Since format level 6.
+    /// Reports whether another consumer is the single active one.
     @Tag(19)
     record Standby(long consumer, boolean isStandby) implements SessionResponse {}
 

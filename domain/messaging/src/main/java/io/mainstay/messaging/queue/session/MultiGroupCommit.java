@@ -24,9 +24,7 @@ import java.util.function.LongSupplier;
 
 /// Commits a transaction with one step per raft group that it touches.
 ///
-/// Several steps use a [TwoPhaseCommit]. Below its format level, a node that fails leaves only some
-/// steps applied. Settlements then wait until the messages of all other groups are stored, so
-/// messages may be duplicated but are never lost.
+/// Several steps use a [TwoPhaseCommit].
 final class MultiGroupCommit {
 
     /// Larger steps run one after another, because each is encoded for its leader.
@@ -42,7 +40,6 @@ final class MultiGroupCommit {
     /// Set if a step failed or a full queue rejected a message.
     private final AtomicBoolean failed = new AtomicBoolean();
 
-    private final boolean isAllOrNothing;
     private final @Nullable CommitId xaPart;
 
     static final class Step {
@@ -83,9 +80,6 @@ final class MultiGroupCommit {
         this.eventLoop = eventLoop;
         this.done = done;
         this.xaPart = transaction.xaPart();
-        this.isAllOrNothing =
-                transaction.settlements().stream()
-                        .anyMatch(Transaction.PendingSettlement::isAllOrNothing);
         for (Transaction.PendingPublish item : transaction.publishes()) {
             PublishTargets.split(item.message(), item.targets())
                     .forEach(part -> add(part, delayStartMs));
@@ -114,8 +108,7 @@ final class MultiGroupCommit {
         return steps.computeIfAbsent(group, id -> new Step());
     }
 
-    /// @param twoPhase `null` below [CommitRole#LEVEL]
-    void start(@Nullable CommitCommandSender twoPhase) {
+    void start(CommitCommandSender sender) {
         if (steps.isEmpty()) {
             eventLoop.accept(() -> done.accept(true));
             return;
@@ -129,39 +122,9 @@ final class MultiGroupCommit {
         }
         if (steps.size() == 1 || xaPart != null) {
             run(steps, applied -> done.accept(applied && !failed.get()));
-            return;
-        }
-        if (twoPhase != null) {
-            new TwoPhaseCommit(steps, twoPhase, this::run, done).start();
-            return;
-        }
-        Map<Integer, Step> settling = new TreeMap<>();
-        steps.forEach(
-                (group, step) -> {
-                    if (!step.settles.isEmpty()) {
-                        settling.put(group, step);
-                    }
-                });
-        Map<Integer, Step> storing = new TreeMap<>(steps);
-        if (settling.size() == 1) {
-            // The only settling group commits its messages and settlements atomically.
-            storing.keySet().removeAll(settling.keySet());
         } else {
-            settling.replaceAll(
-                    (group, step) -> new Step(List.of(), step.settles, step.durability));
-            storing.replaceAll(
-                    (group, step) -> new Step(step.messages, List.of(), step.durability));
-            storing.values().removeIf(step -> step.messages.isEmpty());
+            new TwoPhaseCommit(steps, sender, this::run, done).start();
         }
-        run(
-                storing,
-                stored -> {
-                    if (stored && !(isAllOrNothing && failed.get())) {
-                        run(settling, settled -> done.accept(settled && !failed.get()));
-                    } else {
-                        done.accept(false);
-                    }
-                });
     }
 
     /// @param callback runs on the session's event loop, with whether all steps were applied,

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.session;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
@@ -30,9 +31,8 @@ public interface QueueGroupAccess {
 
     long monotonicMs();
 
-    /// Returns the cluster's [FormatLevel].
-    default int formatLevel() {
-        return FormatLevel.NEWEST;
+    default FeatureGate features() {
+        return FeatureGate.at(FormatLevel.NEWEST);
     }
 
     DelayClock delayClock();

@@ -14,7 +14,6 @@ import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
-import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.command.PinningMarker;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /// A connection's [QueueSession]. Routes publishes to the [QueueIngress] of their raft groups, and
@@ -49,7 +47,6 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     private final QueueGroupAccess groups;
     private final LongSupplier delayStartMs;
-    private final IntSupplier formatLevel;
     private final Executor executor;
 
     /// Created when a raft group is first used.
@@ -75,7 +72,6 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         this.memory = memory;
         this.groups = groups;
         this.delayStartMs = () -> groups.delayClock().startMs();
-        this.formatLevel = groups::formatLevel;
         this.executor = executor;
         this.throttle = new PublisherThrottle(groups.throttledQueues());
     }
@@ -152,18 +148,15 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         GroupRoute route = route(group);
         route.unflushed = true;
         long[] targets = PublishTargets.of(queues, message.priority(), delayStartMs);
-        if (message.isInRun()
-                && queues.getFirst().type() != QueueView.Type.DELAYED
-                && groups.formatLevel() >= PinningMarker.LEVEL) {
+        if (message.isInRun() && queues.getFirst().type() != QueueView.Type.DELAYED) {
             targets = PinningMarker.append(targets);
         }
         if ((message.handoffId() == null ? message.parksIfFull() : message.dropsIfFull())
-                && queues.getFirst().type() != QueueView.Type.DELAYED
-                && groups.formatLevel() >= ParkingMarker.LEVEL) {
+                && queues.getFirst().type() != QueueView.Type.DELAYED) {
             targets = ParkingMarker.append(targets);
         }
 
-        OutgoingMessage supported = DowngradedMessage.ifNeeded(message, formatLevel);
+        OutgoingMessage supported = DowngradedMessage.ifNeeded(message, groups.features());
         Durability durability = PublishTargets.durability(message, queues);
         int bytes;
         if (message.isInRun()) {
@@ -316,7 +309,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         publishes.replaceAll(
                 each ->
                         new Transaction.PendingPublish(
-                                DowngradedMessage.ifNeeded(each.message(), formatLevel),
+                                DowngradedMessage.ifNeeded(each.message(), groups.features()),
                                 each.targets()));
         new MultiGroupCommit(
                         group -> route(group).leader,
@@ -324,10 +317,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                         delayStartMs,
                         this::execute,
                         done)
-                .start(
-                        groups.formatLevel() >= CommitRole.LEVEL
-                                ? new CommitCommandSender(group -> route(group).ingress, executor)
-                                : null);
+                .start(new CommitCommandSender(group -> route(group).ingress, executor));
     }
 
     /// Sends the request once all earlier publishes, from any connection, are in their queues.

@@ -27,12 +27,10 @@ public record BindingFilter(@Nullable MessageSelector selector, @Nullable String
     }
 
     /// Checks a new binding before it is proposed. Returns `null` if it is valid.
-    public static Result.@Nullable Rejected<TopologyUpdate> validate(
-            FieldTable arguments, boolean isFinalized) {
+    public static Result.@Nullable Rejected<TopologyUpdate> validate(FieldTable arguments) {
         try {
-            return parse(arguments) == null || isFinalized
-                    ? null
-                    : reject("run 'mainstay cluster finalize' first");
+            parse(arguments);
+            return null;
         } catch (IllegalArgumentException invalid) {
             return reject(String.valueOf(invalid.getMessage()));
         }

@@ -10,7 +10,8 @@ import io.mainstay.messaging.message.FieldTable;
 import org.jspecify.annotations.Nullable;
 
 /// The queue argument that stores a queue in the same raft group as the queue that it names, and as
-/// all others that name it. It is no [QueueArgument], because replicas of release 0.2.0 ignore it.
+/// all others that name it. It is no [QueueArgument], because entries of release 0.2.0 must be
+/// applied without it.
 public final class ColocationArgument {
 
     public static final String NAME = QueueView.COLOCATE_WITH;
@@ -31,8 +32,7 @@ public final class ColocationArgument {
     }
 
     /// Rejects a declaration in which the argument would have no effect.
-    public static @Nullable Rejected<TopologyUpdate> validate(
-            DeclareQueue request, boolean isFinalized) {
+    public static @Nullable Rejected<TopologyUpdate> validate(DeclareQueue request) {
         if (request.arguments().get(NAME) == null) {
             return null;
         }
@@ -42,7 +42,7 @@ public final class ColocationArgument {
         if (!QueueRules.isDurable(request) || request.arguments().get(TopicArgument.NAME) != null) {
             return reject(request, "the queue must be durable, not exclusive, and have no x-topic");
         }
-        return isFinalized ? null : reject(request, "run 'mainstay cluster finalize' first");
+        return null;
     }
 
     public static Rejected<TopologyUpdate> reject(DeclareQueue request, String reason) {

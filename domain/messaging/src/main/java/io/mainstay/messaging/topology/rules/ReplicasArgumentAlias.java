@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Translates the queue argument `x-replicas` to `x-copies`, its name in the raft log.
 ///
 /// The translation happens before the declaration is proposed. The state machine therefore knows
-/// one name, nodes of 0.2.0 apply the entry in the same way, and a queue declared with one name can
-/// be redeclared with the other.
+/// one name, and a queue declared with one name can be redeclared with the other.
 public final class ReplicasArgumentAlias {
 
     private static final String ALIAS = "x-replicas";

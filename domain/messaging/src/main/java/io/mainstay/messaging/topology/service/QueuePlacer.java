@@ -15,18 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /// Prepares the placement of a durable queue in a data group. The state machine chooses the group,
 /// so that concurrent declarations spread evenly. Thread-safe.
 ///
-/// @param isEnabled whether the cluster has format level 5
 /// @param leaders returns a group's reachable leader, or -1
 public record QueuePlacer(
         int localNode,
-        BooleanSupplier isEnabled,
         Supplier<DataGroups> dataGroups,
         GroupProvisioner provisioner,
         IntUnaryOperator leaders) {

@@ -5,7 +5,6 @@ import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -23,7 +22,6 @@ import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
@@ -61,7 +59,6 @@ public final class TopologyService implements Topology {
     private final CommandWriter<Result<TopologyUpdate>> commands;
     private final TopologyAdmission admission;
     private final int node;
-    private volatile SingleReplicaPlacement placement;
     private volatile @Nullable QueuePlacer placer;
     private volatile Predicate<String> hasTopicNamespace = _ -> false;
 
@@ -80,7 +77,6 @@ public final class TopologyService implements Topology {
         this.meta = meta;
         this.commands = new CommandWriter<>(meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES);
         this.node = node;
-        this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
         StoreMemory memory = meta.memory().store(StoreKind.QUEUES);
         this.admission =
@@ -91,22 +87,9 @@ public final class TopologyService implements Topology {
         machine.chargeTo(memory);
     }
 
-    /// Allows single-replica queues to be placed on other nodes from now on.
-    ///
-    /// @param reachableNodes supplies the raft ids of the reachable nodes
-    public void enableClusterPlacement(Supplier<Set<Integer>> reachableNodes) {
-        placement = new SingleReplicaPlacement(node, reachableNodes);
-    }
-
     /// Places durable queues by load and replication factor, instead of by the hash of their name.
     public void setQueuePlacer(QueuePlacer queuePlacer) {
         placer = queuePlacer;
-    }
-
-    /// Returns whether the cluster has format level 5.
-    public boolean isFinalized() {
-        QueuePlacer current = placer;
-        return current == null || current.isEnabled().getAsBoolean();
     }
 
     /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
@@ -150,13 +133,8 @@ public final class TopologyService implements Topology {
         if (condition instanceof WriteCondition.Always) {
             return change(change);
         }
-        if (meta.acceptsFormatLevel(FormatLevel.V0_4)) {
-            return validateAndPropose(
-                    change,
-                    () -> propose(new TopologyCommand.ApplyChangeIf(condition, change), false));
-        }
-        // Until the upgrade is finalized, only the local view can decide.
-        return Topology.super.changeIf(condition, change);
+        return validateAndPropose(
+                change, () -> propose(new TopologyCommand.ApplyChangeIf(condition, change), false));
     }
 
     private CompletableFuture<Result<TopologyUpdate>> declareQueue(DeclareQueue request) {
@@ -178,7 +156,7 @@ public final class TopologyService implements Topology {
             rejection = QueueTierRules.validate(policy.definition(), tierUnavailable.get());
         }
         if (rejection == null && change instanceof TopologyChange.Bind bind) {
-            rejection = BindingFilter.validate(bind.arguments(), isFinalized());
+            rejection = BindingFilter.validate(bind.arguments());
         }
         if (rejection == null && change instanceof DeclareQueue queue) {
             rejection = QueueRules.validateTopicNamespace(queue, hasTopicNamespace);
@@ -194,18 +172,12 @@ public final class TopologyService implements Topology {
             owners.add(queue.owner());
         }
         if (change instanceof DeclareQueue queue) {
-            QueuePlacer current = placer;
-            boolean isFinalized = current != null && current.isEnabled().getAsBoolean();
-            if (ColocationArgument.validate(queue, isFinalized)
+            if (ColocationArgument.validate(queue)
                     instanceof Rejected<TopologyUpdate> unsupported) {
                 return CompletableFuture.completedFuture(unsupported);
             }
-            if (current != null && isFinalized && QueueRules.isDurable(queue)) {
+            if (placer instanceof QueuePlacer current && QueueRules.isDurable(queue)) {
                 return place(current, queue);
-            }
-            Integer hostNode = placement.chooseNode(queue, view());
-            if (hostNode != null) {
-                return propose(new DeclareSingleReplicaQueue(hostNode, queue), false);
             }
         }
         return propose(new ApplyChange(node, change), freesSpace(change));

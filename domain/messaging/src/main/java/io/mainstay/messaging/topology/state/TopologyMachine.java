@@ -95,7 +95,7 @@ public final class TopologyMachine
 
     /// Both arguments supply state of `meta`, as of the command being applied.
     ///
-    /// @param slots chooses the raft group of a delay queue, and below format level 5 of a durable queue
+    /// @param slots chooses the raft group of a delay queue, and of a durable queue in entries below format level 5
     public TopologyMachine(Supplier<SlotMap> slots, Supplier<DataGroups> dataGroups) {
         this.exchanges = new ExchangeChangeHandler(state, slots);
         this.queues = new QueueChangeHandler(state, slots, dataGroups);

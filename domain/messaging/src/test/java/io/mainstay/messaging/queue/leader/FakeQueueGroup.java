@@ -247,11 +247,6 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     @Override
-    public boolean supportsHandoffs() {
-        return true;
-    }
-
-    @Override
     public QueueIngress forwardingIngress(int group) {
         return ingress;
     }

@@ -39,6 +39,11 @@ class DeferredProposalsTest {
 
     private final class Leader implements ServedSessionManager.Backend {
         @Override
+        public RemoteDeliveryBudget deliveryBudget() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public boolean isLeader(int group) {
             return true;
         }

@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
+import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
@@ -167,15 +168,14 @@ class PlantedQueueBugsTest {
                                 command -> command instanceof Once once ? once.publish() : command),
                 " twice, as number "),
         /// A dead letter or delayed message that the next leader repeats is stored again.
-        HANDOFF_ID_OMITTED(
+        HANDOFF_DEDUP_SKIPPED(
                 3,
                 () ->
-                        new QueueBugInjector() {
-                            @Override
-                            boolean supportsHandoffs() {
-                                return false;
-                            }
-                        },
+                        QueueBugInjector.commands(
+                                command ->
+                                        command instanceof Handoff handoff
+                                                ? handoff.publish()
+                                                : command),
                 " twice, as number "),
         /// Leaders share the publisher of their handoffs, so new ones are mistaken for duplicates.
         HANDOFF_PUBLISHER_REUSED(
@@ -350,7 +350,7 @@ class PlantedQueueBugsTest {
         // Set the property to run only selected bugs.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
         // The seed that is known to find these rare bugs. An outdated value only costs time.
-        int first = bug == Bug.UNACKED_RECOVERY_SKIPPED || bug == Bug.HANDOFF_ID_OMITTED ? 5 : 1;
+        int first = bug == Bug.UNACKED_RECOVERY_SKIPPED || bug == Bug.HANDOFF_DEDUP_SKIPPED ? 5 : 1;
         String failure =
                 SimulationRunner.firstFailure(
                         first,

@@ -53,10 +53,6 @@ class QueueBugInjector {
         return true;
     }
 
-    boolean supportsHandoffs() {
-        return true;
-    }
-
     long randomId(long original) {
         return original;
     }

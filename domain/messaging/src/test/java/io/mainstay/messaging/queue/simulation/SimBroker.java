@@ -495,11 +495,6 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     @Override
-    public boolean supportsHandoffs() {
-        return injector.supportsHandoffs();
-    }
-
-    @Override
     public QueueIngress forwardingIngress(int group) {
         return router == null ? ingress(group) : router.ingress(group);
     }
@@ -517,8 +512,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     @Override
     public TopicWriter topicWriter() {
         TopicStreamService streams =
-                new TopicStreamService(
-                        host.platform().clock(), MemoryPool.withLimit(1), this::formatLevel);
+                new TopicStreamService(host.platform().clock(), MemoryPool.withLimit(1));
         streams.setRecordAccess(() -> workload.transactionClients().topic.access);
         return streams.writer();
     }

@@ -14,6 +14,7 @@ import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteDeliveryBudget;
 import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.queue.remote.UnackedRecovery;
@@ -206,6 +207,11 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
 
     /// The backend of a node that leads no group.
     private static final class EmptyBackend implements ServedSessionManager.Backend {
+        @Override
+        public RemoteDeliveryBudget deliveryBudget() {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public boolean isLeader(int group) {
             return false;

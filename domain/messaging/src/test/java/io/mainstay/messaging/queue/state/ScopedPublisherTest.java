@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.message.MessageProperties;
@@ -16,7 +17,7 @@ class ScopedPublisherTest {
         PublishId id = PublishId.withGapTracking("shop", number).scopedTo(user);
         return DowngradedMessage.ifNeeded(
                         new ComposedMessage("", "", MessageProperties.NONE, new byte[0], -1, id),
-                        () -> level)
+                        FeatureGate.at(level))
                 .publishId();
     }
 

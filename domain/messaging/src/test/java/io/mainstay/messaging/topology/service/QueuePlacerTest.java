@@ -38,7 +38,6 @@ class QueuePlacerTest {
     private final QueuePlacer placer =
             new QueuePlacer(
                     2,
-                    () -> true,
                     this::dataGroups,
                     (factor, _) -> ensureGroups(factor),
                     group -> leaderless.contains(group) ? -1 : groups.get(group).leader());
@@ -196,11 +195,10 @@ class QueuePlacerTest {
             assertThat(topology.apply(placer.prepare(request, topology.vhost()).join()))
                     .isInstanceOf(Result.Rejected.class);
         }
-        assertThat(ColocationArgument.validate(declare("c", withA), true)).isNull();
-        assertThat(ColocationArgument.validate(declare("c", withA), false)).isNotNull();
+        assertThat(ColocationArgument.validate(declare("c", withA))).isNull();
         assertThat(
                         ColocationArgument.validate(
-                                declare("c", new FieldTable(Map.of("x-colocate-with", 1))), true))
+                                declare("c", new FieldTable(Map.of("x-colocate-with", 1)))))
                 .isNotNull();
     }
 

@@ -3,7 +3,6 @@ package io.mainstay.head.amqp10.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
@@ -72,11 +71,7 @@ public final class MessageImporter {
 
     /// @param origin the publisher's id for subscriptions that exclude local messages
     public static ComposedMessage toStored(
-            MessageSections message,
-            NodeAddress address,
-            @Nullable String origin,
-            long nowMs,
-            int formatLevel)
+            MessageSections message, NodeAddress address, @Nullable String origin, long nowMs)
             throws Amqp10Exception {
         BodyMapper.StoredBody body = BodyMapper.toStored(message);
         Header header = message.header;
@@ -94,15 +89,13 @@ public final class MessageImporter {
                         (key, entry) ->
                                 stored.header(
                                         key.toString(),
-                                        annotationHeader(
-                                                message, key, mappable(entry, formatLevel))));
+                                        annotationHeader(message, key, mappable(entry))));
         message.applicationProperties
                 .entries()
                 .forEach(
                         (key, entry) ->
                                 stored.header(
-                                        key.toString(),
-                                        propertyHeader(key, mappable(entry, formatLevel))));
+                                        key.toString(), propertyHeader(key, mappable(entry))));
         long delayMs = delayMs(message, nowMs);
         if (delayMs > 0) {
             stored.header(DelayHeader.NAME, delayMs);
@@ -149,12 +142,8 @@ public final class MessageImporter {
         }
     }
 
-    /// Nodes of release 0.3.0 would deliver the text of a wide number to AMQP 1.0 consumers too.
-    private static @Nullable Object mappable(MapSection.Entry entry, int formatLevel) {
-        return formatLevel >= FormatLevel.V0_4
-                        && WideNumbers.toText(entry.value()) instanceof String text
-                ? text
-                : entry.value();
+    private static @Nullable Object mappable(MapSection.Entry entry) {
+        return WideNumbers.toText(entry.value()) instanceof String text ? text : entry.value();
     }
 
     private static long ttlMs(MessageSections message, long nowMs) {

@@ -9,7 +9,6 @@ import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.head.amqp10.wire.ValueReader;
 import io.mainstay.head.amqp10.wire.ValueWriter;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueView;
@@ -120,11 +119,7 @@ class MessageMappingTest {
 
     private static ComposedMessage store(byte[] message) throws Amqp10Exception {
         return MessageImporter.toStored(
-                MessageSections.parse(ByteBuffer.wrap(message)),
-                QUEUE,
-                null,
-                0,
-                FormatLevel.NEWEST);
+                MessageSections.parse(ByteBuffer.wrap(message)), QUEUE, null, 0);
     }
 
     private static byte[] deliver(MessageProperties properties, byte[] body) {
@@ -274,17 +269,16 @@ class MessageMappingTest {
                         "0.1");
         for (var each : texts.entrySet()) {
             byte[] message = encode(new ApplicationProperties(Map.of("n", each.getKey())));
-            assertThat(store(message).get().get("n")).isEqualTo(each.getValue());
+            ComposedMessage stored = store(message);
+            assertThat(stored.get().get("n")).isEqualTo(each.getValue());
 
-            ComposedMessage old =
-                    MessageImporter.toStored(
-                            MessageSections.parse(ByteBuffer.wrap(message)),
-                            QUEUE,
-                            null,
-                            0,
-                            FormatLevel.V0_3);
-            assertThat(old.get().get("n")).isNull();
-            assertThat(deliver(old.decodedProperties(), old.body())).endsWith(message);
+            // Release 0.3.0 stored no header.
+            MessageProperties properties = stored.decodedProperties();
+            assertThat(
+                            deliver(
+                                    properties.withHeaders(properties.headers().without("n")),
+                                    stored.body()))
+                    .endsWith(message);
         }
     }
 }

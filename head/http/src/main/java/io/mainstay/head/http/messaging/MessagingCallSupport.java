@@ -12,7 +12,6 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
@@ -111,21 +110,6 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             if (TopologyChangeGuard.of(request, messaging)
                     .authorizeConfigure(vhost.name(), request.pathParam(0))) {
                 handler.run(request, messaging, vhost);
-            }
-        };
-    }
-
-    /// Runs the handler only if all nodes know the requests and commands of release 0.4.0.
-    static VhostHandler ifFormatLevel6(VhostHandler handler) {
-        return (request, messaging, vhost) -> {
-            if (messaging.formatLevel() >= FormatLevel.V0_4) {
-                handler.run(request, messaging, vhost);
-            } else {
-                request.respondError(
-                        409,
-                        "not-finalized",
-                        "this operation requires format level 6: upgrade all nodes, then run 'mainstay cluster finalize'",
-                        "");
             }
         };
     }

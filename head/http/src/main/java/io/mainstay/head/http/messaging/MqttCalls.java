@@ -31,25 +31,25 @@ record MqttCalls(Supplier<MqttAdmin> mqtt) {
                         SESSIONS,
                         MessagingCallSupport.MONITOR,
                         ResponseType.of(MqttSessionsJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::listSessions)),
+                        this::listSessions),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         SESSIONS + "/{clientId}",
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::deleteSession)),
+                        this::deleteSession),
                 support.vhostRoute(
                         HttpMethod.GET,
                         RETAINED,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(RetainedMessagesJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::listRetained)),
+                        this::listRetained),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         RETAINED + "/{topic}",
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::deleteRetained)));
+                        this::deleteRetained));
     }
 
     private static MqttAdmin.NameRange rangeOf(AdminRequest request, CursorQuery page)

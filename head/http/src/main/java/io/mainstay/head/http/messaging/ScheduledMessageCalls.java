@@ -32,13 +32,13 @@ record ScheduledMessageCalls(Supplier<ScheduledMessages> scheduled) {
                         PATH,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ScheduledMessagesJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::list)),
+                        this::list),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         PATH + "/{id}",
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        MessagingCallSupport.ifFormatLevel6(this::delete)));
+                        this::delete));
     }
 
     /// Returns null for the scheduler before its first message.
