@@ -43,8 +43,7 @@ public interface ClientRelay {
     /// Lets other nodes use this node's connections.
     void serve(Connections connections);
 
-    /// Finds a resource's connections on the other nodes that respond. Finds none below format
-    /// level 5.
+    /// Finds a resource's connections on the other nodes that respond.
     void find(Resource resource, Consumer<List<RemoteClient>> done);
 
     void send(RemoteClient client, Request request, Consumer<Response> done);

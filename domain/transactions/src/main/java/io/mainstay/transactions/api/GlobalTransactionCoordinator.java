@@ -54,10 +54,6 @@ public interface GlobalTransactionCoordinator {
     /// other node generates.
     long newNumbers(int count);
 
-    /// Whether the cluster writes format level 5. Until then [#updateBranch], [#reportSaga] and
-    /// [TransactionMode#STATE_MACHINE] are rejected.
-    boolean isFinalized();
-
     /// Declares that the calling thread is an event loop, and batches its changes until the end of
     /// each iteration.
     ///

@@ -14,7 +14,7 @@ import java.util.Collection;
 ///     samples of the same source are comparable
 /// @param oldestCreatedMs of the open transactions; [Long#MAX_VALUE] if there is none
 /// @param openBytes the approximate heap size of the open transactions
-/// @param retainedBytes the heap of the ended transactions; 0 from 0.3.0, which ignores this field
+/// @param retainedBytes the heap of the ended transactions
 @Encoded
 record GroupUsage(
         long source,

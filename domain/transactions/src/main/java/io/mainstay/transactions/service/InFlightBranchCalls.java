@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -49,7 +48,6 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     private final BiConsumer<BranchCall, Consumer<CallResult>> caller;
     private final BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>>
             proposer;
-    private final BooleanSupplier supportsHandoffs;
     private final LongAdder withResult = new LongAdder();
     private final LongAdder withoutResult = new LongAdder();
 
@@ -67,9 +65,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     public InFlightBranchCalls(
             BiConsumer<BranchCall, Consumer<CallResult>> caller,
             BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>> proposer,
-            BooleanSupplier supportsHandoffs,
             LongSupplier randomIds) {
-        this.supportsHandoffs = supportsHandoffs;
         this.handoffIds = new HandoffIdAllocator(randomIds);
         this.caller = caller;
         this.proposer = proposer;
@@ -144,10 +140,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         boolean isPublish = call.isPublish();
         if (isPublish && pause != null) {
             pause.deferred.add(call);
-        } else if (isPublish
-                && call.handoffId() == null
-                && !inFlight.contains(key(call))
-                && supportsHandoffs.getAsBoolean()) {
+        } else if (isPublish && call.handoffId() == null && !inFlight.contains(key(call))) {
             HandoffId id = handoffIds.allocate();
             proposeHandoff(
                     new BeginHandoff(call.number(), call.leg(), id.publisher(), id.sequence()));

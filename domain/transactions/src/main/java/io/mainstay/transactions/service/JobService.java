@@ -4,7 +4,6 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -25,7 +24,6 @@ import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -174,7 +172,7 @@ final class JobService {
                 condition.rejection("job " + QualifiedName.nameOf(job.name()));
         if (condition instanceof WriteCondition.Always) {
             submit(new ScheduledJobCommand.Put(job), false, done);
-        } else if (service.acceptsFormatLevel(FormatLevel.V0_4)) {
+        } else {
             submit(
                     new ScheduledJobCommand.PutIf(condition, job),
                     false,
@@ -183,34 +181,7 @@ final class JobService {
                                     result.isRejectedAs(Result.Kind.NOT_FOUND)
                                             ? rejection
                                             : result));
-        } else {
-            // Until the upgrade is finalized, only a read before the write can decide.
-            service.read(
-                    GROUP,
-                    TransactionQueries.JOBS,
-                    QualifiedName.namespaceOf(job.name()),
-                    read -> {
-                        Result<Result.Empty> checked =
-                                read.flatMap(
-                                        jobs ->
-                                                condition.holds(versionOf(job.name(), jobs))
-                                                        ? Result.DONE
-                                                        : rejection);
-                        if (checked.isApplied()) {
-                            store(WriteCondition.ALWAYS, job, done);
-                        } else {
-                            done.accept(checked);
-                        }
-                    });
         }
-    }
-
-    private static @Nullable Long versionOf(String name, List<ScheduledJob> jobs) {
-        return jobs.stream()
-                .filter(job -> job.name().equals(name))
-                .map(ScheduledJob::version)
-                .findFirst()
-                .orElse(null);
     }
 
     /// Returns the jobs of one namespace, under the names that its clients use.

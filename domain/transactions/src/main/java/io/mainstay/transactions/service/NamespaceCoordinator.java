@@ -98,11 +98,6 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public boolean isFinalized() {
-        return service.isFinalized();
-    }
-
-    @Override
     public void enableEventLoopBatching(Executor endOfIteration) {
         service.enableEventLoopBatching(endOfIteration);
     }

@@ -9,12 +9,10 @@ import io.mainstay.transactions.api.ClientRelay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Implements [ClientRelay] with RPCs between the nodes. Thread-safe.
-record PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized, Semaphore permits)
-        implements ClientRelay {
+record PeerClientRelay(PeerRpc rpc, Semaphore permits) implements ClientRelay {
     @Encoded
     record Relayed(Client client, Request request) {}
 
@@ -36,8 +34,8 @@ record PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized, Semaphore permi
     /// Slow applications must leave room for the other RPCs between two nodes.
     private static final int MAX_PENDING = 512;
 
-    PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized) {
-        this(rpc, isFinalized, new Semaphore(MAX_PENDING));
+    PeerClientRelay(PeerRpc rpc) {
+        this(rpc, new Semaphore(MAX_PENDING));
     }
 
     @Override
@@ -50,7 +48,7 @@ record PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized, Semaphore permi
 
     @Override
     public void find(Resource resource, Consumer<List<RemoteClient>> done) {
-        if (!isFinalized.getAsBoolean() || rpc.transport().others().isEmpty()) {
+        if (rpc.transport().others().isEmpty()) {
             done.accept(List.of());
             return;
         }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /// ```
 /// 0 | Unix time in ms (43 bits) | node (7 bits) | sequence (13 bits)
 /// ```
-/// The node part is never 0, because nodes of 0.2.0 use that value. When a millisecond's sequence
+/// The node part is never 0, because stored ids of 0.2.0 have that value. When a millisecond's sequence
 /// is exhausted, or the clock is set back, the generator runs ahead of the clock.
 final class SnowflakeIds {
 

@@ -49,7 +49,6 @@ public final class TransactionDomain implements Domain {
                 new TransactionService(
                         context.platform(),
                         () -> context.placement().placement().queues(),
-                        () -> context.placement().placement().level(),
                         TransactionConfig.of(context.settings()),
                         context.services().get(MemoryTree.class));
         if (context.settings().isOn(TransactionConfig.PAUSE_OUTGOING_CALLS)) {

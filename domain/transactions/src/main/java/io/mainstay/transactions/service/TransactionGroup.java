@@ -14,7 +14,6 @@ import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Archive;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -51,14 +49,11 @@ final class TransactionGroup {
     TransactionGroup(
             Replica<TransactionMachine, TransactionReply> replica,
             BranchCallerRegistry callers,
-            BooleanSupplier supportsHandoffs,
             LongSupplier randomIds) {
         this.instanceId = randomIds.getAsLong();
         this.replica = replica;
         this.machine = replica.machine();
-        this.calls =
-                new InFlightBranchCalls(
-                        callers::call, this::submitEnding, supportsHandoffs, randomIds);
+        this.calls = new InFlightBranchCalls(callers::call, this::submitEnding, randomIds);
         calls.attach(machine);
         machine.sendCallsTo(calls::dispatch);
     }
@@ -190,21 +185,14 @@ final class TransactionGroup {
     }
 
     /// Purges ended transactions that exceed the count limit or the retention time.
-    ///
-    /// @param archives whether the format level allows keeping their outcomes on disk
-    void purgeEnded(int maxRetained, long retentionMs, boolean archives) {
+    void purgeEnded(int maxRetained, long retentionMs) {
         long oldestKeptMs = replica.group().retentionTimeMs() - retentionMs;
         if (isLeader()
                 && (retainedCount() > maxRetained
                         || machine.oldestEndMs() < oldestKeptMs
                         || machine.oldestArchivedMs()
                                 < oldestKeptMs - retentionMs / EXPIRY_STEPS)) {
-            // An archive proves the format level, even while this node's replica of `meta` lags.
-            submitEnding(
-                    archives || machine.oldestArchivedMs() != Long.MAX_VALUE
-                            ? new Archive(maxRetained, oldestKeptMs)
-                            : new Purge(maxRetained, oldestKeptMs),
-                    _ -> {});
+            submitEnding(new Archive(maxRetained, oldestKeptMs), _ -> {});
         }
     }
 }

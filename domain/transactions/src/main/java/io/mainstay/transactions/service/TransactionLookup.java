@@ -2,7 +2,6 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
@@ -72,10 +71,8 @@ record TransactionLookup(
     }
 
     CompletableFuture<Boolean> hasArchivedOutcomes(String namespace) {
-        return service.acceptsFormatLevel(FormatLevel.V0_4)
-                ? readAll(TransactionQueries.HAS_ARCHIVED, namespace)
-                        .thenApply(groups -> groups.contains(true))
-                : CompletableFuture.completedFuture(false);
+        return readAll(TransactionQueries.HAS_ARCHIVED, namespace)
+                .thenApply(groups -> groups.contains(true));
     }
 
     CompletableFuture<Long> oldestOpenMs() {

@@ -4,7 +4,6 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -36,8 +35,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Validates the changes that clients request, checks memory, quotas and the format level, and
-/// proposes them to the raft group of their gid. Thread-safe.
+/// Validates the changes that clients request, checks memory and quotas, and proposes them
+/// to the raft group of their gid. Thread-safe.
 final class TransactionProposer {
     private final TransactionService transactions;
     private final ReplicatedService<TransactionMachine, TransactionReply> service;
@@ -71,30 +70,8 @@ final class TransactionProposer {
         // A saga is never prepared.
         if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
             submit(draft, Submit::new, done);
-        } else if (transactions.isFinalized()) {
+        } else {
             submit(draft, expanded -> new SubmitWithOptions(expanded, options), done);
-        } else {
-            transactions.read(draft.gid(), found -> submitAtLevel4(draft, options, found, done));
-        }
-    }
-
-    /// Rejects options that [Submit] would ignore.
-    private void submitAtLevel4(
-            TransactionDraft draft,
-            SubmitOptions options,
-            Result<GlobalTransaction> found,
-            Consumer<Result<GlobalTransaction>> done) {
-        if (!found.isApplied() && !found.isRejectedAs(Result.Kind.NOT_FOUND)) {
-            done.accept(found);
-        } else if (found instanceof Result.Applied(var current)
-                && current.status() == TransactionStatus.PREPARED
-                && !options.merge(current.policy(), draft.policy(), 0).equals(current.policy())) {
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "A delay, headers, request timeout or retry interval that differ from those of the prepare need format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The transaction stays prepared."));
-        } else {
-            submit(draft, Submit::new, done);
         }
     }
 
@@ -215,10 +192,6 @@ final class TransactionProposer {
     }
 
     void addBranch(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        if (!transactions.isFinalized()) {
-            register(gid, branch, done);
-            return;
-        }
         Optional<String> problem = TransactionValidator.validate(branch, callers);
         if (problem.isPresent()) {
             done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
@@ -281,15 +254,6 @@ final class TransactionProposer {
             return;
         }
 
-        int level = GlobalTransactionCommand.CODEC.levelOf(command);
-        if (level >= FormatLevel.V0_3 && !transactions.isFinalized()) {
-            // The raft group would reject it too, but with all other commands of its proposal.
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "This operation requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
-            return;
-        }
         ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
         if (bytes.remaining() > TransactionLimits.MAX_BYTES) {
             done.accept(
@@ -301,7 +265,7 @@ final class TransactionProposer {
         }
         service.write(
                 transactions.lookup().groupOf(gid),
-                new EncodedCommand(level, bytes, ending),
+                new EncodedCommand(GlobalTransactionCommand.CODEC.levelOf(command), bytes, ending),
                 result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 }

@@ -104,7 +104,7 @@ final class TransactionQueries {
                                     .map(each -> nowMs - each.createdMs())
                                     .reduce(0L, Math::max));
 
-    /// Checks whether a namespace has archived outcomes. Requires format level 6.
+    /// Checks whether a namespace has archived outcomes.
     static final Query<TransactionMachine, String, Boolean> HAS_ARCHIVED =
             new Query<>(
                     MachineId.TRANSACTIONS,

@@ -8,7 +8,6 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.blocks.ExpiringMap;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.LeaderContext;
@@ -34,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +64,6 @@ final class TransactionService {
     private final JobService jobs;
     private final MessageTopicService topics = new MessageTopicService(callers);
     private final DiscrepancyStore discrepancyStore = new DiscrepancyStore();
-    private final IntSupplier formatLevel;
     private final TransactionProposer proposer;
     private volatile @Nullable SnowflakeIds idGenerator;
     private volatile @Nullable WorkerPool scanThread;
@@ -74,14 +71,11 @@ final class TransactionService {
     private volatile boolean paused;
 
     /// @param slots maps the gid of a new transaction to its raft group
-    /// @param formatLevel the level that the cluster writes
     TransactionService(
             Platform platform,
             Supplier<SlotMap> slots,
-            IntSupplier formatLevel,
             TransactionConfig config,
             MemoryTree memory) {
-        this.formatLevel = formatLevel;
         this.platform = platform;
         this.locks = new RowLockService(this, slots, memory.store(StoreKind.ROW_LOCKS));
         this.jobs = new JobService(this, platform.clock());
@@ -98,10 +92,7 @@ final class TransactionService {
                 service.perReplica(
                         replica ->
                                 new TransactionGroup(
-                                        replica,
-                                        callers,
-                                        () -> formatLevel.getAsInt() >= FormatLevel.V0_4,
-                                        () -> platform.random().nextLong()));
+                                        replica, callers, () -> platform.random().nextLong()));
         this.affinity = new GroupAffinity(slots, groups);
         this.config = config;
         this.lookup = new TransactionLookup(service, slots, config, platform.clock());
@@ -171,15 +162,13 @@ final class TransactionService {
                 new SnowflakeIds(platform.clock()::wallMs, rpc.transport().self(), platform.disk());
         idGenerator = ids;
         scanThread = new WorkerPool(platform.threads(), "mainstay-tx-scans", 1);
-        clientRelay = new PeerClientRelay(rpc, this::isFinalized);
+        clientRelay = new PeerClientRelay(rpc);
         waiters.start(runtime.leaderCalls());
         statsCache.serve(runtime.leaderCalls(), this::runScan);
         runtime.every(
                 TransactionStatsCache.MAX_AGE,
                 () -> {
-                    if (isFinalized()) {
-                        statsCache.poll(runtime.leaderCalls());
-                    }
+                    statsCache.poll(runtime.leaderCalls());
                     runScan(statsCache::refresh);
                     runScan(ids::reserve);
                 });
@@ -224,8 +213,7 @@ final class TransactionService {
                                     share,
                                     (long) group.retainedCount() * config.maxRetained() / retained)
                             : Integer.MAX_VALUE;
-            group.purgeEnded(
-                    (int) kept, config.retentionMs(), formatLevel.getAsInt() >= FormatLevel.V0_4);
+            group.purgeEnded((int) kept, config.retentionMs());
         }
     }
 
@@ -247,10 +235,6 @@ final class TransactionService {
 
     long newNumbers(int count) {
         return Check.present(idGenerator, "the id generator of a started node").next(count);
-    }
-
-    boolean isFinalized() {
-        return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
 
     void enableEventLoopBatching(Executor endOfIteration) {

@@ -175,8 +175,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
                                     QueueAddress.SCHEME,
                                     callerWrapper.apply(branches.callerFor(host)));
                             TransactionGroup group =
-                                    new TransactionGroup(
-                                            replica, callers, () -> true, host.random()::nextLong);
+                                    new TransactionGroup(replica, callers, host.random()::nextLong);
                             if (resumesCalls) {
                                 group.resumeCalls();
                             }

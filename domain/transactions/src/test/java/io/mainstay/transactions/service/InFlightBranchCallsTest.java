@@ -3,6 +3,7 @@ package io.mainstay.transactions.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.Result;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
@@ -26,10 +27,7 @@ class InFlightBranchCallsTest {
     private final List<Consumer<Result<GlobalTransaction>>> proposed = new ArrayList<>();
     private final InFlightBranchCalls calls =
             new InFlightBranchCalls(
-                    (_, done) -> started.add(done),
-                    (_, done) -> proposed.add(done),
-                    () -> false,
-                    () -> 1);
+                    (_, done) -> started.add(done), (_, done) -> proposed.add(done), () -> 1);
 
     @BeforeEach
     void lead() {
@@ -82,6 +80,6 @@ class InFlightBranchCallsTest {
                         0,
                         1,
                         1_000,
-                        null));
+                        new HandoffId(1, number)));
     }
 }

@@ -39,12 +39,6 @@ final class BranchRegistrar {
             lockAndAdd(request, client, done);
         } else if (request.type() == SeataBranchType.SAGA) {
             registerSagaStep(request, client, done);
-        } else if (request.type() == SeataBranchType.SAGA_ANNOTATION
-                && !transactions.isFinalized()) {
-            done.accept(
-                    SeataResponses.branchRejected(
-                            "@CompensationBusinessAction requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'",
-                            SeataResponses.BRANCH_REGISTER_FAILED));
         } else {
             add(request, client, List.of(), done);
         }
@@ -139,13 +133,13 @@ final class BranchRegistrar {
         String id = Long.toString(number);
         String resource =
                 request.type() == SeataBranchType.SAGA ? client.sagaResource() : request.resource();
-        String origin = transactions.isFinalized() ? client.address() : "";
         boolean isRemoteAction =
                 request.type() == SeataBranchType.TCC && !client.resources().contains(resource);
         String application = isRemoteAction ? "" : client.application();
         BranchLeg leg =
                 BranchLeg.to(
-                        new SeataBranchTarget(request.type(), application, resource, origin)
+                        new SeataBranchTarget(
+                                        request.type(), application, resource, client.address())
                                 .toString());
         transactions.addBranch(
                 request.xid(),
@@ -204,8 +198,7 @@ final class BranchRegistrar {
                 report.type() == SeataBranchType.XA
                         && (report.status() == SeataBranchResponse.PHASE_ONE_FAILED
                                 || report.status() == SeataBranchResponse.PHASE_ONE_PREPARE_FAILED
-                                || report.status() == SeataBranchResponse.PHASE_ONE_READ_ONLY)
-                        && transactions.isFinalized();
+                                || report.status() == SeataBranchResponse.PHASE_ONE_READ_ONLY);
         String data = hasEnded ? SeataBranchCaller.ENDED_IN_PHASE_ONE : report.data();
         if (data.isEmpty()) {
             done.accept(SeataResponses.reportSuccess());

@@ -25,9 +25,8 @@ import java.util.function.Consumer;
 /// branch, [TransactionBranch#ENGINE_ID]: its commit resumes the saga, and its rollback compensates
 /// it.
 ///
-/// Until an upgraded cluster is finalized (starts to write the new release's format), a saga is an
-/// ordinary two-phase transaction with that branch. It is recovered too, but cannot change its
-/// direction.
+/// A stored saga from below format level 5 is an ordinary two-phase transaction. If release 0.2.0
+/// began it, it lacks that branch until it reports, and cannot change its direction with that report.
 final class SagaRecovery {
 
     /// The engine names its transactions like this.
@@ -53,7 +52,7 @@ final class SagaRecovery {
     TransactionDraft withEngine(TransactionDraft draft, SeataClient client) {
         return new TransactionDraft(
                 draft.gid(),
-                transactions.isFinalized() ? TransactionMode.STATE_MACHINE : TransactionMode.XA,
+                TransactionMode.STATE_MACHINE,
                 draft.policy(),
                 draft.checkTarget(),
                 draft.note(),
@@ -111,18 +110,14 @@ final class SagaRecovery {
             GlobalTransaction saga,
             TransactionStatus status,
             Consumer<Result<GlobalTransaction>> done) {
-        if (transactions.isFinalized()) {
-            transactions.reportSaga(saga.gid(), status, reason(status), done);
-        } else {
-            decide(saga, status, done);
-        }
+        transactions.reportSaga(saga.gid(), status, reason(status), done);
     }
 
     private static String reason(TransactionStatus status) {
         return status == TransactionStatus.FAILED ? FAILED : COMPENSATING;
     }
 
-    /// Records a report with the commands of format level 4.
+    /// Records the report of a saga that was begun without an engine branch.
     private void decide(
             GlobalTransaction saga,
             TransactionStatus status,

@@ -129,8 +129,9 @@ record SeataBranchCaller(
     private boolean hasWaitedForXaBranch(
             BranchCall call, SeataBranchTarget target, List<ResourceManager> asked) {
         if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
-            // Format level 4 cannot store that a branch failed in phase one, which is the usual
-            // cause. The earlier branches keep their rows locked during this wait.
+            // A branch from below format level 5 has no record that it failed in phase one, which
+            // is
+            // the usual cause. The earlier branches keep their rows locked during this wait.
             return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
         }
         // Ending a commit early would lose it, so every long gap restarts its wait.

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// @param application empty for a [remote action][#isRemoteAction]
 /// @param client `host:port` of the connection that registered the branch; empty if unknown.
-///     Written only at format level 5, because older nodes would parse it as part of the resource
+///     Branches that were stored below format level 5 lack it
 record SeataBranchTarget(SeataBranchType type, String application, String resource, String client) {
 
     static final String SCHEME = "seata";
