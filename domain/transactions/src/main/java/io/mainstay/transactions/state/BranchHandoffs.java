@@ -30,10 +30,6 @@ final class BranchHandoffs {
         ids.remove(number);
     }
 
-    boolean isEmpty() {
-        return ids.isEmpty();
-    }
-
     void clear() {
         ids.clear();
     }

@@ -29,7 +29,7 @@ final class OutcomeArchive {
         this.outcomes = new ExpiringMap(store, sizing);
     }
 
-    boolean isEmpty() {
+    private boolean isEmpty() {
         return newestEndMs.isEmpty();
     }
 
@@ -56,7 +56,7 @@ final class OutcomeArchive {
         outcomes.expire(beforeMs);
         newestEndMs.values().removeIf(endMs -> endMs < outcomes.expiredBeforeMs());
         if (isEmpty()) {
-            // A snapshot omits an empty archive, so it must equal a new one.
+            // Snapshots of 0.4.0 omit an empty archive, so it must equal a new one.
             clear();
         }
     }

@@ -497,16 +497,6 @@ public final class TransactionMachine
     }
 
     @Override
-    public int writtenVersion() {
-        if (!archive.isEmpty() || !handoffs.isEmpty()) {
-            return TransactionSnapshot.VERSION;
-        }
-        return view.applied().anyMatch(each -> each.mode() == TransactionMode.STATE_MACHINE)
-                ? TransactionSnapshot.WITHOUT_ARCHIVE
-                : TransactionSnapshot.WITHOUT_STATE_MACHINES;
-    }
-
-    @Override
     public long digest() {
         CRC32C crc = new CRC32C();
         write(crc::update, false);

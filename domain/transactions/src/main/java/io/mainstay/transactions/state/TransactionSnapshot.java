@@ -13,12 +13,12 @@ import java.util.Collection;
 /// Timers are rebuilt from the transactions.
 final class TransactionSnapshot {
 
-    static final int WITHOUT_STATE_MACHINES = 1;
+    private static final int WITHOUT_STATE_MACHINES = 1;
 
     /// The same layout, with transactions of a mode that releases before 0.3.0 do not know.
-    static final int WITHOUT_ARCHIVE = 2;
+    private static final int WITHOUT_ARCHIVE = 2;
 
-    /// Has the [OutcomeArchive] and [BranchHandoffs] after the last number. Since format level 6.
+    /// Has the [OutcomeArchive] and [BranchHandoffs] after the last number.
     static final int VERSION = 3;
 
     /// The size of each write to the sink.
@@ -35,10 +35,8 @@ final class TransactionSnapshot {
             SnapshotSink sink) {
         FieldWriter out = new FieldWriter(CHUNK_BYTES);
         out.number(lastNumber);
-        if (!archive.isEmpty() || !handoffs.isEmpty()) {
-            archive.write(out, () -> sink.writeIfFull(out), asHandles);
-            handoffs.write(out, () -> sink.writeIfFull(out));
-        }
+        archive.write(out, () -> sink.writeIfFull(out), asHandles);
+        handoffs.write(out, () -> sink.writeIfFull(out));
         for (GlobalTransaction each : all) {
             GlobalTransaction.CODEC.write(out, each);
             if (out.bytesWritten() >= CHUNK_BYTES) {

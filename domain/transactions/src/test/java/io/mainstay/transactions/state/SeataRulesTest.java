@@ -166,9 +166,7 @@ class SeataRulesTest {
 
     @Test
     void aSagaThatReportsItsEndIsNotCalled() {
-        assertThat(machine.writtenVersion()).isEqualTo(1);
         beginSaga();
-        assertThat(machine.writtenVersion()).isEqualTo(2);
         apply(new ReportSaga("g", TransactionStatus.SUCCEEDED, ""));
         assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(calls).isEmpty();

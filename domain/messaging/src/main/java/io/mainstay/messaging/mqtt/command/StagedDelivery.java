@@ -20,7 +20,7 @@ public record StagedDelivery(
         List<Integer> identifiers,
         @Nullable LoggedMessage location) {
 
-    /// Omits the location, which format level 5 lacks.
+    /// Omits the location; see [#writeLocations].
     public static final FieldCodec<StagedDelivery> CODEC =
             FieldCodec.ofFields(StagedDelivery::write, StagedDelivery::read);
 

@@ -26,16 +26,12 @@ final class LoggedPayloads {
         }
     }
 
-    boolean isEmpty() {
-        return byAddress.isEmpty();
-    }
-
     long liveBytes() {
         return liveBytes;
     }
 
     long firstAddress() {
-        return isEmpty() ? Long.MAX_VALUE : byAddress.firstKey();
+        return byAddress.isEmpty() ? Long.MAX_VALUE : byAddress.firstKey();
     }
 
     void forEach(long from, long to, StateMachine.PayloadSink sink) {

@@ -153,11 +153,6 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     }
 
     @Override
-    public int writtenVersion() {
-        return state.payloads.isEmpty() ? 1 : LOCATIONS_VERSION;
-    }
-
-    @Override
     public Applied<BatchReply> apply(long offset, long timeMs, MqttCommand command) {
         hasChanged = true;
         state.timeMs = timeMs;

@@ -275,11 +275,9 @@ final class MqttState {
         retained.write(out, endOfItem);
         outbox.write(out, endOfItem);
         claims.write(out, endOfItem);
-        if (!payloads.isEmpty()) {
-            for (StoredSession session : sessions.values()) {
-                StagedDelivery.writeLocations(out, session.staged());
-                endOfItem.run();
-            }
+        for (StoredSession session : sessions.values()) {
+            StagedDelivery.writeLocations(out, session.staged());
+            endOfItem.run();
         }
     }
 

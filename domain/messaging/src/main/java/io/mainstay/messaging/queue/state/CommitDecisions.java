@@ -66,10 +66,6 @@ public final class CommitDecisions {
         committed.remove(id);
     }
 
-    boolean isEmpty() {
-        return committed.isEmpty() && aborted.isEmpty();
-    }
-
     void clear() {
         committed.clear();
         aborted.clear();

@@ -67,10 +67,6 @@ public final class HandoffState {
         received.removeQueue(queue);
     }
 
-    boolean isEmpty() {
-        return pending.isEmpty() && received.isEmpty();
-    }
-
     void clear() {
         pending.clear();
         received.clear();

@@ -65,11 +65,6 @@ public final class OverflowedMessages {
         return queue.levels.subMap(REJECTED_KEY + 1, 0);
     }
 
-    /// Whether a snapshot has anything to store for this.
-    boolean isUsed() {
-        return keepsRejected || queue.levels.lowerKey(0) != null;
-    }
-
     void add(int priority, QueueEntry entry) {
         if (keepsRejected) {
             queue.getOrCreateLevel(REJECTED_KEY).add(entry);

@@ -13,7 +13,7 @@ import java.util.SequencedCollection;
 /// state, so the windows are always consistent with the queues' contents.
 ///
 /// After the eviction of a window, a retried message is stored again. Windows are of three kinds,
-/// which never evict each other. Only the first exists below format level 6.
+/// which never evict each other.
 ///
 /// - A *plain* window is evicted after [#IDLE_TIMEOUT_MS] of log time without a publish, or as the
 ///   least recently used of too many.
@@ -192,10 +192,6 @@ final class PublishDeduplicator {
         tables.forEach(table -> trim(table.of(queue), 1, Long.MAX_VALUE));
     }
 
-    boolean isEmpty() {
-        return plain.all().isEmpty() && hasOnlyPlainWindows();
-    }
-
     void clear() {
         gapCount = 0;
         tables.forEach(SequenceWindowTable::clear);
@@ -211,10 +207,6 @@ final class PublishDeduplicator {
             out.putBytes(window.publisher.getBytes(StandardCharsets.UTF_8));
             window.write(out);
         }
-    }
-
-    boolean hasOnlyPlainWindows() {
-        return applications.all().isEmpty() && pinned.all().isEmpty();
     }
 
     /// ```

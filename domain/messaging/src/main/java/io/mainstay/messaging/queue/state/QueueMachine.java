@@ -542,12 +542,6 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public int writtenVersion() {
-        return QueueSnapshot.writtenVersion(
-                queues.values(), handoffs, transactions, publishDeduplicator);
-    }
-
-    @Override
     public long digest() {
         return QueueSnapshot.digest(
                 queues,

@@ -9,7 +9,6 @@ import io.mainstay.kernel.timer.Timers;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -30,8 +29,8 @@ import java.util.zip.CRC32C;
 /// [HeldCommands], [ProposalDeduplicator] (since version 5), [HandoffState] (6),
 /// [PreparedTransactions], [CommitDecisions], [SequenceGaps], whether each queue keeps rejected
 /// publishes, and each queue's [StoredAnnotations] (7).
-/// The levels of [OverflowedMessages] need version 7 too. Versions 6 and 7 are written
-/// only if their sections are not empty. In version 3, all blocks but the last have 1,024 entries,
+/// The levels of [OverflowedMessages] need version 7 too. In version 3,
+/// all blocks but the last have 1,024 entries,
 /// and their numbers are not written.
 ///
 /// All numbers are longs, and a list is prefixed with its length. Entries of settled messages above
@@ -56,23 +55,6 @@ final class QueueSnapshot {
     private static final int V3_BLOCK_ENTRIES = 1024;
 
     private QueueSnapshot() {}
-
-    static int writtenVersion(
-            Collection<QueueState> queues,
-            HandoffState handoffs,
-            QueueTransactionState transactions,
-            PublishDeduplicator publishes) {
-        if (transactions.hasTwoPhaseState()
-                || !publishes.hasOnlyPlainWindows()
-                || queues.stream()
-                        .anyMatch(
-                                queue ->
-                                        queue.overflowed.isUsed()
-                                                || !queue.annotations().isEmpty())) {
-            return VERSION;
-        }
-        return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : HANDOFFS_VERSION;
-    }
 
     /// @param byHandle whether stored blocks are referenced by handle instead of written in full
     static void write(
@@ -100,17 +82,12 @@ final class QueueSnapshot {
         publishDeduplicator.write(out);
         transactions.held.write(out);
         proposalDeduplicator.write(out);
-        int version = writtenVersion(queues.values(), handoffs, transactions, publishDeduplicator);
-        if (version >= HANDOFFS_VERSION) {
-            handoffs.write(out);
-        }
-        if (version == VERSION) {
-            transactions.prepared.write(out);
-            transactions.decisions.write(out);
-            publishDeduplicator.writeGaps(out);
-            queues.values().forEach(queue -> out.put(queue.overflowed.keepsRejected ? 1 : 0));
-            queues.values().forEach(queue -> queue.annotations().write(out));
-        }
+        handoffs.write(out);
+        transactions.prepared.write(out);
+        transactions.decisions.write(out);
+        publishDeduplicator.writeGaps(out);
+        queues.values().forEach(queue -> out.put(queue.overflowed.keepsRejected ? 1 : 0));
+        queues.values().forEach(queue -> queue.annotations().write(out));
         out.flush();
     }
 

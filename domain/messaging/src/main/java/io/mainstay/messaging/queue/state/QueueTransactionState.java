@@ -10,10 +10,6 @@ final class QueueTransactionState {
     final PreparedTransactions prepared = new PreparedTransactions();
     final CommitDecisions decisions = new CommitDecisions();
 
-    boolean hasTwoPhaseState() {
-        return !prepared.isEmpty() || !decisions.isEmpty();
-    }
-
     void forEachPayload(long from, long to, PayloadSink sink) {
         held.forEachPayload(from, to, sink);
         prepared.forEachPayload(from, to, sink);

@@ -25,10 +25,6 @@ public final class StoredAnnotations {
         tables.forEach(action);
     }
 
-    boolean isEmpty() {
-        return tables.isEmpty();
-    }
-
     void put(long sequence, byte[] table) {
         remove(sequence, sequence);
         if (table.length > 0) {

@@ -214,7 +214,6 @@ class MqttMachineTest {
         assertThat(connectAndStage(1, 16_000, false).isOk()).isTrue();
         assertThat(connectAndStage(2, 16_000, false).status()).isEqualTo(ChangeResult.Status.FULL);
         assertThat(connectAndStage(3, 100, false).isOk()).isTrue();
-        assertThat(machine.writtenVersion()).isEqualTo(1);
         for (int connection = 4; connection < 14; connection++) {
             assertThat(connectAndStage(connection, 16_000, true).isOk()).isTrue();
         }

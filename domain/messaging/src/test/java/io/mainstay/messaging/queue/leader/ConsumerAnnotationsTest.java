@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.mainstay.common.Result;
 import io.mainstay.messaging.api.MessagingError;
@@ -42,7 +43,10 @@ class ConsumerAnnotationsTest {
 
         apply(new Settle(id, new long[] {0, 0}));
         apply(merged);
-        assertThat(group.machine.writtenVersion()).isEqualTo(5);
+        group.machine
+                .queue(id)
+                .annotations()
+                .forEach((sequence, _) -> fail("Message %d is settled", sequence));
     }
 
     @Test

@@ -106,8 +106,7 @@ class HandoffTest {
     }
 
     @Test
-    void snapshotHasTheNewVersionOnlyWithHandoffs() {
-        assertThat(machine.writtenVersion()).isEqualTo(5);
+    void snapshotRestoresHandoffs() {
         BeginHandoff begun = begin();
         Handoff handoff = new Handoff(begun.id(), publish(TARGET));
         apply(handoff);
@@ -119,7 +118,6 @@ class HandoffTest {
 
         machine.restore(version, snapshot.flip());
 
-        assertThat(version).isEqualTo(6);
         assertThat(machine.digest()).isEqualTo(digest);
         assertThat(machine.handoffs().pendingOf(source.id())).containsExactly(begun);
         apply(handoff);

@@ -89,7 +89,8 @@ class PreparedTransactionsTest extends RestoringMachine {
         assertThat(messages()).isOne();
         assertThat(apply(new AbortIfUndecided(ID))).containsExactly(PublishReply.REJECTED);
         apply(new ForgetDecision(ID));
-        assertThat(machine.writtenVersion()).isEqualTo(5);
+        assertThat(machine.prepared().isEmpty()).isTrue();
+        assertThat(machine.decisions().committed()).isEmpty();
     }
 
     @Test
