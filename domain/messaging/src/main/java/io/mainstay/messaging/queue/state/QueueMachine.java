@@ -90,11 +90,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final TransactionApplier transactionApplier =
             new TransactionApplier(
                     transactions, chunkedBodies, publishes, changes, this::applyToQueues);
+    private final QueuePayloads payloads =
+            new QueuePayloads(queues, delayedExchanges, chunkedBodies, transactions);
     private final BlockStore store;
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
     private LongFunction<String> queueNames = id -> "queue " + id;
-    private PayloadTier tier = PayloadTier.NONE;
 
     /// @param store receives the index blocks of long queues
     /// @param memory the heap budget of queues, shared with this node's other queue state machines
@@ -229,47 +230,17 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long payloadsNeededFrom() {
-        long lowest = Math.min(chunkedBodies.lowestAddress(), transactions.lowestAddress());
-        for (QueueState queue : queues.values()) {
-            for (PriorityLevel level : queue.levels.values()) {
-                lowest =
-                        Math.min(lowest, Math.max(level.lowestAddress(), tier.localFrom(queue.id)));
-            }
-        }
-        for (DelayedExchangeState delayed : delayedExchanges.values()) {
-            lowest = Math.min(lowest, delayed.lowestAddress());
-        }
-        return lowest;
+        return payloads.neededFrom();
     }
 
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
-        chunkedBodies.forEachLocalChunk(from, to, this::countEvicting, sink);
-        transactions.forEachPayload(from, to, sink);
-        for (QueueState queue : queues.values()) {
-            sink.setStorageClass(tier.storageClass(queue.id, queue.storageClass()));
-            long localFrom = Math.max(from, tier.localFrom(queue.id));
-            for (PriorityLevel level : queue.levels.values()) {
-                level.forEachPayload(localFrom, to, sink);
-            }
-        }
-        sink.setStorageClass(0);
-        delayedExchanges.values().forEach(delayed -> delayed.forEachPayload(from, to, sink));
+        payloads.forEach(from, to, sink);
     }
 
     @Override
     public long livePayloadBytes() {
-        long bytes = chunkedBodies.bytes() + transactions.bytes();
-        for (QueueState queue : queues.values()) {
-            for (PriorityLevel level : queue.levels.values()) {
-                bytes += level.storedBytes + level.live * PAYLOAD_OVERHEAD_BYTES;
-            }
-            bytes -= tier.evictedBytes(queue.id);
-        }
-        for (DelayedExchangeState delayed : delayedExchanges.values()) {
-            bytes += delayed.storedBytes() + delayed.messages() * PAYLOAD_OVERHEAD_BYTES;
-        }
-        return Math.max(0, bytes);
+        return payloads.liveBytes();
     }
 
     @Override
@@ -555,12 +526,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     /// Any thread.
     public PayloadTier tier() {
-        return tier;
+        return payloads.tier();
     }
 
     @Override
     public void setTier(PayloadTier remoteTier) {
-        tier = remoteTier;
+        payloads.setTier(remoteTier);
     }
 
     @Override
@@ -570,35 +541,16 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long lowestAddressOf(long owner) {
-        return queues.get(owner) instanceof QueueState queue
-                ? queue.lowestAddress()
-                : Long.MAX_VALUE;
+        return payloads.lowestAddressOf(owner);
     }
 
     @Override
     public void forEachPayloadOf(long owner, long from, long to, PayloadSink sink) {
-        QueueState queue = queues.get(owner);
-        if (queue != null) {
-            queue.levels.values().forEach(level -> level.forEachPayload(from, to, sink));
-            chunkedBodies.forEachChunkOf(queue::hasMessageAt, from, to, sink);
-        }
+        payloads.forEachOf(owner, from, to, sink);
     }
 
     @Override
     public long lowestUnassignedAddress() {
-        return Math.min(transactions.lowestAddress(), chunkedBodies.lowestUploadAddress());
-    }
-
-    /// Counts the queues that have the message, and this chunk of it only in the object store.
-    private long countEvicting(long message, long chunk) {
-        return tier.remoteOwners()
-                .filter(
-                        id -> {
-                            QueueState queue = queues.get(id);
-                            return queue != null
-                                    && chunk < tier.localFrom(id)
-                                    && queue.hasMessageAt(message);
-                        })
-                .count();
+        return payloads.lowestUnassignedAddress();
     }
 }
