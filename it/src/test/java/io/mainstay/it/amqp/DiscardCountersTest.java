@@ -24,7 +24,7 @@ class DiscardCountersTest {
 
     private static void fill(Channel channel, String queue, Map<String, Object> arguments)
             throws Exception {
-        channel.queueDeclare(queue, true, false, queue.equals("auto"), arguments);
+        channel.queueDeclare(queue, !queue.equals("non-durable"), queue.equals("exclusive"), queue.equals("auto"), arguments);
         AmqpTestContext.sendConfirmed(channel, queue, "one", "two", "six");
     }
 
@@ -52,7 +52,8 @@ class DiscardCountersTest {
             awaitCount(node, DiscardReason.DELIVERY_LIMIT, "1");
             awaitCount(node, DiscardReason.DELAYED_UNROUTABLE, "1");
             awaitCount(node, DiscardReason.QUEUE_AUTO_DELETED, "3");
-            awaitCount(node, DiscardReason.QUEUE_EXPIRED, "3");
+            awaitCount(node, DiscardReason.QUEUE_EXPIRED, "6");
+            awaitCount(node, DiscardReason.EXCLUSIVE_QUEUE_DELETED, "3");
             awaitCount(node, DiscardReason.STREAM_RETENTION, "2");
 
             try (Jedis redis = new Jedis("127.0.0.1", node.redisPort(), 60_000)) {
@@ -63,6 +64,9 @@ class DiscardCountersTest {
                 }
                 awaitCount(node, DiscardReason.KEY_EVICTED, "" + (5 - redis.dbSize()));
             }
+        }
+        try (EmbeddedNode node = EmbeddedNode.start(home)) {
+            awaitCount(node, DiscardReason.QUEUE_NODE_LOST, "1");
         }
     }
 
@@ -80,11 +84,18 @@ class DiscardCountersTest {
             channel.basicReject(
                     channel.basicGet("limited", false).getEnvelope().getDeliveryTag(), true);
 
+            fill(channel, "exclusive", Map.of());
+            fill(channel, "non-durable", Map.of());
             fill(channel, "unused", Map.of());
+            fill(channel, "unused-keeper", Map.of("x-queue-type", "quorum", "x-overflow", "reject-publish", "x-dead-letter-strategy", "at-least-once", "x-dead-letter-exchange", "missing"));
+            for (int i = 0; i < 3; i++) {
+                channel.basicReject(channel.basicGet("unused-keeper", false).getEnvelope().getDeliveryTag(), false);
+            }
+            Conditions.await("the kept dead letters", AmqpTestContext.TIMEOUT, () -> TestHttp.get(node.httpUrl() + "/api/v1/overview").body().contains("dead-letters-unroutable"));
             TestHttp.call(
                     "PUT",
                     node.httpUrl() + "/api/v1/messaging/policies/expiry",
-                    "{\"pattern\":\"^unused$\",\"definition\":{\"expires\":1}}");
+                    "{\"pattern\":\"^unused\",\"definition\":{\"expires\":1}}");
 
             channel.exchangeDeclare(
                     "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));

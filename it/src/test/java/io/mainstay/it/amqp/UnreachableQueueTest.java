@@ -1,5 +1,7 @@
 package io.mainstay.it.amqp;
 
+import com.rabbitmq.client.MessageProperties;
+import io.mainstay.testkit.RawMqttClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -67,7 +69,10 @@ class UnreachableQueueTest {
     void pauseOfTheConsumersNodeDeletesNoQueue(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.processes(home, 3);
                 Connection hung = connect(cluster.node(1));
-                Connection healthy = connect(cluster.node(2))) {
+                Connection healthy = connect(cluster.node(2));
+                RawMqttClient device = new RawMqttClient(cluster.node(1).port("mqtt"), 4)) {
+            device.connect("device", true);
+            device.subscribe("news", 1);
             cluster.awaitBalanced();
             Channel subscriber = hung.createChannel();
             Channel publisher = healthy.createChannel();
@@ -90,6 +95,7 @@ class UnreachableQueueTest {
             cluster.node(1).process().pause();
             try {
                 publisher.basicPublish("", exclusive, null, AmqpTestContext.bytes("waited"));
+                publisher.basicPublish("amq.topic", "news", MessageProperties.PERSISTENT_BASIC, AmqpTestContext.bytes("today"));
                 // The length of the fault.
                 Thread.sleep(15_000);
             } finally {
@@ -98,6 +104,7 @@ class UnreachableQueueTest {
 
             publisher.waitForConfirmsOrDie(60_000);
             assertThat(AmqpTestContext.drain(subscriber, exclusive)).containsExactly("waited");
+            assertThat(device.next()).as("a clean MQTT session").startsWith("PUBLISH news today");
             for (String queue : durable) {
                 await().until(() -> publisher.consumerCount(queue) == 1);
                 assertThat(publisher.messageCount(queue)).as(queue).isPositive();

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.platform.DiscardReason;
 import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
@@ -64,14 +66,14 @@ public final class MessagingDomain implements Domain {
                     Integer.MAX_VALUE,
                     "Time within which a consumer must ack a delivery before its channel is closed with 406, unless the queue or a policy sets its own; 0 disables the timeout.");
 
-    private static final Setting LEADER_TIMEOUT =
+    static final Setting LEADER_TIMEOUT =
             Setting.number(
                     "amqp.leader-timeout-ms",
                     "60000",
                     "ms",
                     1,
                     Integer.MAX_VALUE,
-                    "Time that publishes and other operations wait in a cluster before they are rejected, when a queue's node or a majority of its replicas is unreachable. Queues are not deleted for the loss of a node that has been unreachable for less.");
+                    "Time that publishes and other operations wait in a cluster before they are rejected, when a queue's node or a majority of its replicas is unreachable. Queues are not deleted, and MQTT sessions not ended, for the loss of a node that has been unreachable for less.");
 
     private final DomainContext context;
     private final TopologyMachine topology;
@@ -160,11 +162,20 @@ public final class MessagingDomain implements Domain {
     @Override
     public void start(RaftGroups groups) throws IOException, InterruptedException {
         TopologyService service = new TopologyService(groups.meta(), groups.nodeId(), topology);
+        List<QueueView> earlier =
+                service.view().vhosts().stream()
+                        .flatMap(vhost -> vhost.queues().stream())
+                        .filter(queue -> GroupKind.of(queue.group()).isNodeLocal() && GroupKind.ownerNode(queue.group()) == groups.nodeId())
+                        .toList();
         StartupChangeRetrier.applyWithRetry(
                 () -> service.boot(hasNoReachablePeer()),
                 STARTUP_TIMEOUT,
                 this::hasUnreachablePeer,
                 context.platform().clock());
+        messaging.recordDiscard(
+                DiscardReason.QUEUE_NODE_LOST,
+                earlier.stream().filter(queue -> service.view().queue(queue.id()) == null).count(),
+                () -> "this node's previous run");
         context.services()
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));

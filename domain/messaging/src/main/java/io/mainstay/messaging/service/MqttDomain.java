@@ -1,5 +1,7 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.messaging.mqtt.service.NodeTimeout;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.common.Check;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
@@ -122,6 +124,9 @@ public final class MqttDomain implements Domain {
                         readerThread,
                         new LeaderQueueAccess(
                                 services.get(Messaging.class), groups.meta(), leaderThread, clock),
+                        new NodeTimeout(
+                                context.settings().number(MessagingDomain.LEADER_TIMEOUT.key()),
+                                services.get(ClusterManager.class).link()::silentMs),
                         memory::partLimitBytes);
         MqttService service =
                 new MqttService(

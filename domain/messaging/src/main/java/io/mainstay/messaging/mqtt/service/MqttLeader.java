@@ -41,6 +41,7 @@ final class MqttLeader implements MqttMachine.Listener, AutoCloseable {
     private final Executor thread;
     private final MqttQueues queues;
     private final Clock clock;
+    private final NodeTimeout nodeTimeout;
     private final IntConsumer notifyEvicted;
     private final OutboxForwarder forwarder;
 
@@ -63,11 +64,13 @@ final class MqttLeader implements MqttMachine.Listener, AutoCloseable {
             Executor thread,
             MqttQueues queues,
             Clock clock,
+            NodeTimeout nodeTimeout,
             IntConsumer notifyEvicted) {
         this.replica = replica;
         this.thread = thread;
         this.queues = queues;
         this.clock = clock;
+        this.nodeTimeout = nodeTimeout;
         this.notifyEvicted = notifyEvicted;
         this.forwarder = new OutboxForwarder(queues, this::removeForwarded);
     }
@@ -95,7 +98,9 @@ final class MqttLeader implements MqttMachine.Listener, AutoCloseable {
         MqttMachine.Stats stats = replica.machine().stats();
         renewals.keySet().retainAll(stats.leases());
         for (MqttCommand.ExpireLease lease : stats.leases()) {
-            if (ticks - renewals.computeIfAbsent(lease, _ -> ticks) >= LEASE_TICKS) {
+            if (nodeTimeout.mayReturn(lease.node())) {
+                renewals.remove(lease);
+            } else if (ticks - renewals.computeIfAbsent(lease, _ -> ticks) >= LEASE_TICKS) {
                 write(lease);
             }
         }

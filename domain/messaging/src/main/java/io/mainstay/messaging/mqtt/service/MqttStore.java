@@ -142,6 +142,7 @@ public final class MqttStore implements AutoCloseable {
             Executor thread,
             Executor reader,
             MqttQueues queues,
+            NodeTimeout nodeTimeout,
             LongSupplier limitBytes) {
         this.service = service;
         this.rpc = rpc;
@@ -150,6 +151,7 @@ public final class MqttStore implements AutoCloseable {
                 new SessionLog(
                         rpc.transport().self(),
                         platform.random().nextLong(),
+                        nodeTimeout.timeoutMs(),
                         limitBytes,
                         this::write);
         service.start(runtime);
@@ -186,6 +188,7 @@ public final class MqttStore implements AutoCloseable {
                                     thread,
                                     queues,
                                     platform.clock(),
+ nodeTimeout,
                                     node -> rpc.call(node, EVICTED, true, _ -> {}));
                     leader = started;
                     term.replica().machine().setListener(started);

@@ -25,8 +25,7 @@ public final class SessionLog {
     static final Duration TICK = Duration.ofMillis(200);
     private static final int RENEW_TICKS = 10;
 
-    /// Without a reply for this long the node closes its connections, so that their clients try another.
-    private static final int GIVE_UP_TICKS = 100;
+    private static final int MIN_GIVE_UP_TICKS = 100;
 
     /// A batch must fit in a request between nodes.
     private static final int MAX_BATCH_BYTES = 512 << 10;
@@ -53,6 +52,10 @@ public final class SessionLog {
     private record Flight(MqttCommand.Batch batch, List<Pending> changes) {}
 
     private final int node;
+
+    /// Without a reply for this long the node closes its connections, so that their clients try another.
+    private final long giveUpTicks;
+
     private final LongSupplier limitBytes;
     private final BiConsumer<MqttCommand, Consumer<Result<BatchReply>>> writer;
 
@@ -73,10 +76,12 @@ public final class SessionLog {
     SessionLog(
             int node,
             long seed,
+            long timeoutMs,
             LongSupplier limitBytes,
             BiConsumer<MqttCommand, Consumer<Result<BatchReply>>> writer) {
         this.node = node;
         this.lease = seed;
+        this.giveUpTicks = Math.max(MIN_GIVE_UP_TICKS, timeoutMs / TICK.toMillis());
         this.limitBytes = limitBytes;
         this.writer = writer;
     }
@@ -205,7 +210,7 @@ public final class SessionLog {
             wantsRenewal |= isDue && !holders.isEmpty();
             return nextFlight();
         }
-        if (ticks >= GIVE_UP_TICKS) {
+        if (ticks >= giveUpTicks) {
             endLease(flight);
         }
         // A write to a failed leader may take longer to time out than the lease lasts.

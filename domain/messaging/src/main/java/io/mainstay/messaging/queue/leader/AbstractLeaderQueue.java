@@ -34,6 +34,8 @@ abstract class AbstractLeaderQueue {
 
     private long duplicatesBaseline;
 
+    private boolean isDeletionRecorded;
+
     AbstractLeaderQueue(QueueDispatcher dispatcher, QueueView view) {
         this.dispatcher = dispatcher;
         this.view = view;
@@ -188,6 +190,16 @@ abstract class AbstractLeaderQueue {
 
     String displayName() {
         return "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
+    }
+
+    /// Counts all messages as discarded, including kept dead letters. Only the first call counts.
+    void recordDeletion(DiscardReason reason) {
+        if (!isDeletionRecorded) {
+            isDeletionRecorded = true;
+            QueueStats stats = stats();
+            LeaderQueueRegistry queues = dispatcher.queues();
+            recordDiscard(reason, stats.ready() + stats.unacked() + queues.parkedCount(view.id()) + queues.unroutedCount(view.id()));
+        }
     }
 
     void recordDiscard(DiscardReason reason, long count) {

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.platform.DiscardReason;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -119,6 +121,9 @@ public final class LeaderQueueRegistry {
             AbstractLeaderQueue queue = queues.remove(id);
             if (queue != null) {
                 context.reportStats(queue.view, queue.stats());
+                if (queue.view.isExclusive()) {
+                    queue.recordDeletion(DiscardReason.EXCLUSIVE_QUEUE_DELETED);
+                }
                 queue.onDeleted(() -> housekeeper.delete(id));
                 queue.shutDown(QueueRejections.notFound(queue.view));
                 dispatcher.onQueueDeleted(queue);

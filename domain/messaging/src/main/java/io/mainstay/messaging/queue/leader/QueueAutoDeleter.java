@@ -19,7 +19,6 @@ final class QueueAutoDeleter {
     private final LeaderQueue queue;
     private final long leaderSinceMs;
     private boolean pending;
-    private boolean isRecorded;
     private int absentConsumers;
     private long absentUntilMs;
 
@@ -85,14 +84,8 @@ final class QueueAutoDeleter {
     }
 
     private void delete(BooleanSupplier stillDue, Runnable onAttempted) {
-        if (!isRecorded && !queue.isClosed()) {
-            isRecorded = true;
-            QueueStats stats = queue.stats();
-            queue.recordDiscard(
-                    queue.view.autoDelete() && !queue.isUnused()
-                            ? DiscardReason.QUEUE_AUTO_DELETED
-                            : DiscardReason.QUEUE_EXPIRED,
-                    stats.ready() + stats.unacked());
+        if (!queue.isClosed()) {
+            queue.recordDeletion(queue.view.autoDelete() && !queue.isUnused() ? DiscardReason.QUEUE_AUTO_DELETED : DiscardReason.QUEUE_EXPIRED);
         }
         dispatcher.deleteQueue(
                 queue.view,
