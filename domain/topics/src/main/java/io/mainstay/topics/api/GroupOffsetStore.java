@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Commits and fetches a consumer group's offsets without joining it, at any node, from format level 5 on. Thread-safe and non-blocking.
+/// Commits and fetches a consumer group's offsets without joining it, at any node. Thread-safe and non-blocking.
 ///
 /// Members that filter a partition differently are different *readers*. Each then has a position of its own, and the group's offset is that of the slowest.
 public interface GroupOffsetStore {
@@ -13,10 +13,10 @@ public interface GroupOffsetStore {
     /// The reader of a commit that moves all positions.
     int NO_READER = 0;
 
-    /// The reader of a commit that only sets a missing offset, from format level 6 on.
+    /// The reader of a commit that only sets a missing offset.
     int START = -2;
 
-    /// The reader of a commit that only raises [Position#queried], from format level 6 on.
+    /// The reader of a commit that only raises [Position#queried].
     int QUERY = -4;
 
     /// The error of a commit for a topic that Kafka members of the group consume, or in a share group.
@@ -29,7 +29,7 @@ public interface GroupOffsetStore {
         return commit(group, commits, Map.of());
     }
 
-    /// Also stores the filters of the committing readers, from format level 6 on.
+    /// Also stores the filters of the committing readers.
     ///
     /// @param filters by reader; opaque strings
     CompletableFuture<String> commit(

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// A held batch is appended exactly once or not at all, never early, and in the order of due times.
 /// Its records get the time of the release as their timestamp (LogAppendTime).
 ///
-/// Works at any node, from format level 5 on. The caller checks permissions, and takes topics from
+/// Works at any node. The caller checks permissions, and takes topics from
 /// its own namespace. Thread-safe and non-blocking; results arrive on any thread. The future of a
 /// read fails if the partition is unavailable.
 public interface HeldRecords {
@@ -30,8 +30,8 @@ public interface HeldRecords {
             Hold hold,
             Consumer<Result<AppendedBatch>> done);
 
-    /// Commits a half message, which is then released at once. The first decision wins. From format
-    /// level 6 on, a commit with the message's own token is also `DONE` for at least ten minutes after
+    /// Commits a half message, which is then released at once. The first decision wins. A commit
+    /// with the message's own token is also `DONE` for at least ten minutes after
     /// an earlier one.
     CompletableFuture<Outcome> commit(MessageId id, long token);
 
@@ -39,7 +39,7 @@ public interface HeldRecords {
     CompletableFuture<Outcome> rollBack(MessageId id, long token);
 
     /// Rolls back a half message in response to a check. The local transaction may still be running,
-    /// so from format level 6 on a commit within `windowMs` overrides this.
+    /// so a commit within `windowMs` overrides this.
     CompletableFuture<Outcome> rollBackAfterCheck(MessageId id, long token, long windowMs);
 
     /// Deletes a delayed batch.

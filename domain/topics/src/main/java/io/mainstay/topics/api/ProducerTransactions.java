@@ -53,10 +53,6 @@ public interface ProducerTransactions {
     CompletableFuture<Outcome> endTransaction(
             String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch);
 
-    /// Whether version 2 of the transaction protocol is supported. It is not until an upgrade is
-    /// finalized.
-    boolean supportsEpochBump();
-
     /// Whether this node is the coordinator of a transactional id.
     boolean isCoordinator(String transactionalId);
 
@@ -86,7 +82,7 @@ public interface ProducerTransactions {
 
     /// The reason that a producer's latest transaction ended.
     enum EndReason implements NumberedEnum {
-        /// Not recorded below format level 5.
+        /// Release 0.2.0 recorded no reason.
         UNKNOWN(0),
         /// The transaction is open, or the producer has had none.
         NONE(1),

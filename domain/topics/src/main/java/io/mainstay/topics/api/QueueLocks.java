@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /// Leases that give one client of a consumer group a partition to itself, for orderly consumption.
 /// They are replicated with the partition, so they survive failovers.
 ///
-/// Works at any node, from format level 5 on. Partitions are [ids][TopicView#partitionId]; the caller
+/// Works at any node. Partitions are [ids][TopicView#partitionId]; the caller
 /// takes them from its own namespace and checks permissions. Thread-safe and non-blocking.
 public interface QueueLocks {
     /// Longer names of groups and clients get no locks.

@@ -1,7 +1,5 @@
 package io.mainstay.topics.api;
 
-import io.mainstay.common.codec.Encoded;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -40,7 +38,7 @@ public interface ReplicationStatus {
     int factor(TopicView topic);
 
     /// Returns the replication factor that a new topic gets: 1, 3 or 5, and at least the requested
-    /// one and the cluster's minimum. It is 3 until an upgrade is finalized.
+    /// one and the cluster's minimum.
     ///
     /// @param requested 0 for the default
     int effectiveFactor(int requested);
@@ -57,7 +55,6 @@ public interface ReplicationStatus {
     /// A raft group as its leader sees it.
     ///
     /// @param replicas all replicas, including the leader
-    @Encoded
     record Quorum(int leader, int epoch, long highWatermark, List<Replica> replicas) {}
 
     /// A replica of a raft group.

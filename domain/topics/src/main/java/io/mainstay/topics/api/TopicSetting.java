@@ -8,7 +8,7 @@ import java.util.List;
 /// The settings of a topic: the keys of Kafka 4.4, with its types and defaults, and Mainstay's own
 /// `delayed.delivery.enable` and `rocketmq.*`.
 ///
-/// The ranges are also Kafka's, except where release 0.2.0 accepted further values. Keys for
+/// The ranges are also Kafka's, except that eight settings accept further values. Keys for
 /// Kafka's segment files and replica moves are stored and reported because tools
 /// set them. They have no effect that a client can see.
 public enum TopicSetting {

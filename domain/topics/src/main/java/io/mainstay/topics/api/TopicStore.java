@@ -46,8 +46,7 @@ public interface TopicStore {
     /// Creates, alters or deletes a topic. Completes when this node has applied the change.
     CompletableFuture<Result<TopicView>> change(TopicChange change);
 
-    /// Creates or grows a topic on the given nodes. Below format level 5 every partition is on all
-    /// [data nodes][ReplicationStatus#dataNodes], and the cluster chooses the leaders.
+    /// Creates or grows a topic on the given nodes.
     ///
     /// @param assignment the data nodes of each new partition, with the preferred leader first; empty
     ///     to let the cluster choose

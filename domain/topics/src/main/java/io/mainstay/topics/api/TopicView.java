@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 ///     effect
 /// @param arrivalMarks by partition, for those that have had a future timestamp
 /// @param serials by partition, ascending: numbers from 1 that are never reused in the cluster, for
-///     [MessageId]s. Partitions get them from format level 5 on
+///     [MessageId]s. Those of release 0.2.0 get them shortly after the upgrade
 public record TopicView(
         String namespace,
         String name,

@@ -12,9 +12,9 @@ import java.util.List;
 
 /// Changes the state of a producer transaction. See [ProducerTransactions].
 ///
-/// [Begin], [Add], [End] and [Ended] are written while the cluster's format level (the version of
-/// its stored formats) is below 5, the others from that level on. Fields named `spareId` hold a
-/// random producer id, which is used if a new one is needed.
+/// [Begin], [Add] and [End] are only read, from logs that were written below format level 5.
+/// [Ended] completes a transaction that they opened, which has no number. Fields named `spareId`
+/// hold a random producer id, which is used if a new one is needed.
 @Encoded
 @Since(ProducerTransactionCommand.LEVEL)
 public sealed interface ProducerTransactionCommand {

@@ -19,11 +19,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -36,27 +33,19 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     private final String namespace;
     private final PeerRpc rpc;
     private final LeaderCalls leaders;
-    private final BooleanSupplier isFinalized;
     private final LocalConsumerGroupAdmin local;
     private final ToIntFunction<String> coordinator;
-    private final Supplier<Set<Integer>> coordinators;
 
     /// @param local the groups that this node coordinates
     /// @param coordinator returns the coordinator of a group name, or -1
-    /// @param coordinators the nodes that coordinate groups, including -1 if a partition has no
-    ///     leader
     ClusterConsumerGroupAdmin(
             String namespace,
             PeerRpc rpc,
             LeaderCalls leaders,
-            BooleanSupplier isFinalized,
             LocalConsumerGroupAdmin local,
-            ToIntFunction<String> coordinator,
-            Supplier<Set<Integer>> coordinators) {
-        this.coordinators = coordinators;
+            ToIntFunction<String> coordinator) {
         this.rpc = rpc;
         this.leaders = leaders;
-        this.isFinalized = isFinalized;
         this.local = local;
         this.coordinator = coordinator;
         this.namespace = namespace;
@@ -67,10 +56,6 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     /// @param locals returns the groups of a namespace that this node coordinates
     static void serve(
             PeerRpc rpc, LeaderCalls leaders, Function<String, LocalConsumerGroupAdmin> locals) {
-        // A failed read sends no response, so the caller times out instead of seeing no groups.
-        rpc.serve(
-                ConsumerGroupRpcs.LIST,
-                (_, _, done) -> locals.apply(NamespaceName.DEFAULT).list().thenAccept(done));
         leaders.serve(
                 ConsumerGroupRpcs.LIST_IN_PARTITIONS,
                 (led, request, done) ->
@@ -159,19 +144,12 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         if (rpc.transport().others().isEmpty()) {
             return local.list();
         }
-        if (namespace.equals(NamespaceName.DEFAULT) && !isFinalized.getAsBoolean()) {
-            return listOnAllNodes();
-        }
         return gather(ConsumerGroupRpcs.LIST_IN_PARTITIONS)
                 .thenApply(ClusterConsumerGroupAdmin::sorted);
     }
 
     /// Describes all groups, or fails.
     CompletableFuture<List<Details>> describeAll() {
-        if (!isFinalized.getAsBoolean()) {
-            return list().thenCompose(
-                            groups -> LocalConsumerGroupAdmin.describeEach(groups, this::describe));
-        }
         return gather(ConsumerGroupRpcs.DESCRIBE_IN_PARTITIONS)
                 .thenCompose(
                         lists ->
@@ -227,21 +205,6 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 .toList();
     }
 
-    private CompletableFuture<List<Group>> listOnAllNodes() {
-        CompletableFuture<List<Group>> all = new CompletableFuture<>();
-        rpc.callAll(
-                ConsumerGroupRpcs.LIST,
-                true,
-                responses -> {
-                    if (!responses.byNode().keySet().containsAll(coordinators.get())) {
-                        all.completeExceptionally(unavailable());
-                        return;
-                    }
-                    all.complete(sorted(responses.byNode().values()));
-                });
-        return all;
-    }
-
     @Override
     public CompletableFuture<Details> describe(String name) {
         int node = coordinator.applyAsInt(name);
@@ -282,7 +245,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                                 ConsumerGroupRpcs.DELETE,
                                 qualify(name),
                                 new GroupDeletionReply.Unknown(
-                                        "The group coordinator did not respond, or runs a release before 0.3.0; the group may still exist"))
+                                        "The group coordinator did not respond; the group may still exist"))
                         .thenApply(reply -> reply.toResult(name));
     }
 }

@@ -61,7 +61,6 @@ public final class ConsumerGroupCoordinator {
 
     private final String namespace;
     private final TopicStore topicStore;
-    private final TransactionStateStore transactions;
     private final CoordinatorPartitions coordinatorPartitions;
 
     /// The raft groups that this node leads, by id.
@@ -83,7 +82,6 @@ public final class ConsumerGroupCoordinator {
     /// The topics that were last passed to the coordinator.
     private volatile TopicsView knownTopics = TopicsView.NONE;
 
-    private volatile boolean mirrorsToTopic;
     private long imageVersion;
 
     /// The replicated state that the coordinator uses.
@@ -123,7 +121,6 @@ public final class ConsumerGroupCoordinator {
         this.namespace = namespace;
         this.ledGroups = shared.ledGroups;
         this.topicStore = topicStore;
-        this.transactions = shared.transactions;
         this.coordinatorPartitions = new CoordinatorPartitions(topicStore, TOPIC, partitionCount);
         PlatformTime time = new PlatformTime(shared.platform.clock());
         this.timer = new CoordinatorTimer(time);
@@ -166,7 +163,7 @@ public final class ConsumerGroupCoordinator {
                         partitions,
                         shared.meta,
                         topicStore::topics,
-                        transactions,
+                        shared.transactions,
                         new OffsetWriteGuard());
         this.requests = new GroupRequestRouter(service(), offsets);
         this.offsetService =
@@ -176,13 +173,7 @@ public final class ConsumerGroupCoordinator {
                 rpc == null
                         ? null
                         : new ClusterConsumerGroupAdmin(
-                                namespace,
-                                rpc,
-                                shared.leaders,
-                                transactions::supportsNumberedTransactions,
-                                localAdmin(),
-                                this::coordinator,
-                                coordinatorPartitions::leaders);
+                                namespace, rpc, shared.leaders, localAdmin(), this::coordinator);
         this.conditionalService = new ConditionalOffsetService(offsetService, offsets);
         service().startup(() -> partitionCount);
         timer.setWakeup(shared.wakeup);
@@ -215,9 +206,6 @@ public final class ConsumerGroupCoordinator {
 
     /// @return whether another task is due soon
     boolean tick() {
-        if (mirrorsToTopic != transactions.supportsNumberedTransactions()) {
-            events.execute(this::updateLeadership);
-        }
         return timer.runDueTasks();
     }
 
@@ -276,12 +264,9 @@ public final class ConsumerGroupCoordinator {
 
     /// Loads the partitions that this node leads, and unloads the others. Event thread.
     private void updateLeadership() {
-        mirrorsToTopic = transactions.supportsNumberedTransactions();
         TopicView topic = knownTopics.topic(TOPIC);
         for (int i = 0; topic != null && i < Math.min(partitions.size(), topic.partitions()); i++) {
             var leader = ledGroups.get(topic.raftGroups().get(i));
-            long mirrorPartition =
-                    mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
             partitions
                     .get(i)
                     .onLeadership(
@@ -292,7 +277,7 @@ public final class ConsumerGroupCoordinator {
                                             leader.replica().machine(),
                                             leader.term(),
                                             tableOf(topic, i),
-                                            mirrorPartition));
+                                            topic.partitionId(i)));
         }
     }
 

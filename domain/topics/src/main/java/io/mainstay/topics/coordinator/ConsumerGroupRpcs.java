@@ -14,8 +14,8 @@ import java.util.List;
 
 /// Defines and encodes the RPCs that a node sends to the coordinator of a consumer group.
 ///
-/// Group names in requests are [qualified][QualifiedName]. Requests without a group name have one
-/// method for `default`, which release 0.2.0 serves too, and one for other namespaces.
+/// Group names in requests are [qualified][QualifiedName]. The end of a transaction has one
+/// method for `default`, and one for other namespaces.
 final class ConsumerGroupRpcs {
 
     /// Longer than the coordinator waits for the offsets of an unavailable partition.
@@ -39,20 +39,13 @@ final class ConsumerGroupRpcs {
     @Encoded
     record NamespaceEndRequest(String namespace, EndTransactionRequest end) {}
 
-    static final RpcMethod<Boolean, List<Group>> LIST =
-            new RpcMethod<>(
-                    RpcMethod.Numbers.LOG_GROUPS,
-                    RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.ACK,
-                    FieldCodec.of(Group.class).list());
-
-    /// Runs at the leader of the partitions' raft group. Replaces [#LIST] from format level 5 on.
+    /// Runs at the leader of the partitions' raft group.
     static final RpcMethod<ListRequest, List<Group>> LIST_IN_PARTITIONS =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_LIST_GROUPS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     FieldCodec.of(ListRequest.class),
-                    LIST.responseCodec());
+                    FieldCodec.of(Group.class).list());
 
     /// Like [#LIST_IN_PARTITIONS], but describes the groups, without end offsets.
     static final RpcMethod<ListRequest, List<Details>> DESCRIBE_IN_PARTITIONS =

@@ -7,10 +7,7 @@ import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Maps consumer group names or transactional ids to the partitions of an internal topic, and so to
 /// raft groups and coordinator nodes, as Kafka does. The topic is created on first use. The
@@ -50,15 +47,6 @@ record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions
         TopicStore.Leadership leadership =
                 view == null ? null : topicStore.leadership(view, partition);
         return leadership == null ? NONE : leadership.node();
-    }
-
-    /// The leaders of all partitions, with -1 if one has none; empty before the topic exists.
-    Set<Integer> leaders() {
-        return topicStore.topics().topic(topic) == null
-                ? Set.of()
-                : IntStream.range(0, partitions)
-                        .mapToObj(this::leaderOf)
-                        .collect(Collectors.toSet());
     }
 
     /// The mapping must never change.

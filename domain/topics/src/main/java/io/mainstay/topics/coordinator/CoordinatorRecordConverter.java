@@ -37,8 +37,7 @@ final class CoordinatorRecordConverter {
     /// Builds the command that stores a batch in the table.
     ///
     /// @param base the number of the batch's first record
-    static ConsumerGroupCommand command(
-            int partition, long base, MemoryRecords records, boolean deletesPending) {
+    static ConsumerGroupCommand command(int partition, long base, MemoryRecords records) {
         List<Entry> entries = new ArrayList<>();
         TransactionEnd end = TransactionEnd.NONE;
         long producerId = -1;
@@ -62,7 +61,13 @@ final class CoordinatorRecordConverter {
             }
         }
         return new ConsumerGroupCommand(
-                partition, base, producerId, producerEpoch, end, entries, deletesPending);
+                partition,
+                base,
+                producerId,
+                producerEpoch,
+                end,
+                entries,
+                /* deletesPending= */ true);
     }
 
     /// Replays the table's records into a new coordinator, and returns their size in bytes.

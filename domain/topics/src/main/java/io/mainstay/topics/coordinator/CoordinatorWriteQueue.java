@@ -35,9 +35,6 @@ import java.util.concurrent.Executor;
 /// Confined to the event thread.
 final class CoordinatorWriteQueue {
 
-    /// Used instead of a partition id while the cluster's format level is below 5.
-    static final long NO_MIRROR = -1;
-
     private static final long MAX_QUEUED_BYTES = 16 << 20;
 
     interface Listener {
@@ -75,7 +72,7 @@ final class CoordinatorWriteQueue {
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
     /// @param end the number of the table's next record
-    /// @param mirrorPartition the id of the topic partition, or [#NO_MIRROR]
+    /// @param mirrorPartition the id of the topic partition
     /// @param afterBackoff runs a task on the event thread after a short delay
     CoordinatorWriteQueue(
             RaftGroup group,
@@ -104,9 +101,7 @@ final class CoordinatorWriteQueue {
 
     /// Queues a batch, and returns the number after its last record. The batch is copied.
     long append(MemoryRecords records, boolean usesReserve) {
-        ConsumerGroupCommand command =
-                CoordinatorRecordConverter.command(
-                        table, written, records, mirrorPartition != NO_MIRROR);
+        ConsumerGroupCommand command = CoordinatorRecordConverter.command(table, written, records);
         boolean marker = command.end() != TransactionEnd.NONE;
         if (queuedBytes > MAX_QUEUED_BYTES && !marker) {
             throw new NotLeaderOrFollowerException("Too many consumer group writes are pending");
@@ -119,15 +114,9 @@ final class CoordinatorWriteQueue {
                         command.encode(),
                         marker || usesReserve,
                         written,
-                        mirrorPartition == NO_MIRROR ? written : -1));
-        if (mirrorPartition != NO_MIRROR) {
-            addMirrorWrite(
-                    records,
-                    command.end(),
-                    command.producerId() >= 0,
-                    marker || usesReserve,
-                    written);
-        }
+                        -1));
+        addMirrorWrite(
+                records, command.end(), command.producerId() >= 0, marker || usesReserve, written);
         proposeNext();
         return written;
     }

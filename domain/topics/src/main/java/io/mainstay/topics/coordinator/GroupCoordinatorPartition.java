@@ -67,8 +67,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
     /// This node's leadership of the partition's raft group.
     ///
     /// @param table the id of the partition's table in `machine`
-    /// @param mirrorPartition the id of the topic partition that mirrors the records, or
-    ///     [CoordinatorWriteQueue#NO_MIRROR]
+    /// @param mirrorPartition the id of the topic partition that mirrors the records
     record Leadership(
             RaftGroup group,
             ConsumerGroupsMachine machine,
@@ -166,9 +165,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             CoordinatorPlayback<CoordinatorRecord> playback) {
         long begin = context.time.milliseconds();
         TableContents table = loadLeadership.machine.load(loadLeadership.table);
-        boolean backfills =
-                loadLeadership.mirrorPartition != CoordinatorWriteQueue.NO_MIRROR
-                        && mirrorIsEmpty.getAsBoolean();
+        boolean backfills = mirrorIsEmpty.getAsBoolean();
         context.background.execute(
                 () -> {
                     try {

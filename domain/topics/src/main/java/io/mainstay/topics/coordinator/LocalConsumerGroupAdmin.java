@@ -142,7 +142,7 @@ record LocalConsumerGroupAdmin(
     }
 
     /// Describes a few groups at a time, so that consumers' requests do not queue behind all of them.
-    static CompletableFuture<List<Details>> describeEach(
+    private static CompletableFuture<List<Details>> describeEach(
             List<Group> groups, Function<String, CompletableFuture<Details>> describe) {
         Queue<Details> described = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);

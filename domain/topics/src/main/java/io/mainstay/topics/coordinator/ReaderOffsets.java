@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /// A committed offset, with the positions of the group's readers in its metadata: `r<reader>:<offset>:<last active, Unix ms>;` for each, with `c` instead of `r` if it is covered. A Kafka client replaces the metadata, and so all positions.
 ///
-/// From format level 6 on, `q<offset>;` follows for [Position#queried], and `f<reader>:<first offset>:<filter, Base64>;` for as many readers as fit.
+/// Then `q<offset>;` follows for [Position#queried], and `f<reader>:<first offset>:<filter, Base64>;` for as many readers as fit.
 @Encoded
 record ReaderOffsets(long offset, String metadata) {
     /// How long an absent reader keeps its position: the default retention of its messages.
@@ -87,7 +87,7 @@ record ReaderOffsets(long offset, String metadata) {
                 consumed);
     }
 
-    /// Applies the commit of a client that is no member, or one below format level 6.
+    /// Applies the commit of a client that is no member.
     ReaderOffsets apply(Commit commit, long nowMs) {
         return apply(commit, null, nowMs);
     }

@@ -81,11 +81,6 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                 .leaderOf(store.coordinatorPartitions().partitionOf(name));
     }
 
-    @Override
-    public boolean supportsEpochBump() {
-        return store.supportsNumberedTransactions();
-    }
-
     private static CompletableFuture<Outcome> notCoordinator() {
         return CompletableFuture.completedFuture(new Rejected(Reason.NOT_COORDINATOR));
     }
@@ -109,18 +104,15 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                                 .store(StoreKind.PRODUCERS)
                                 .excessWith(ProducerTransactionsMachine.sizeOf(name))
                         : null;
-        if (excess != null && store.supportsNumberedTransactions()) {
+        if (excess != null) {
             // Idle ids expire only when their raft group applies a command. This one does nothing
             // else.
             return store.propose(new ProducerTransactionCommand.Expire(name, randomProducerId()))
                     .thenApply(_ -> new Rejected(Reason.TOO_MANY_IDS));
         }
         return store.propose(
-                        store.supportsNumberedTransactions()
-                                ? new ProducerTransactionCommand.Initialize(
-                                        name, timeoutMs, expected, randomProducerId())
-                                : new ProducerTransactionCommand.Begin(
-                                        name, timeoutMs, expected, randomProducerId()))
+                        new ProducerTransactionCommand.Initialize(
+                                name, timeoutMs, expected, randomProducerId()))
                 .thenApply(
                         outcome -> {
                             // Aborts the previous instance's transaction now instead of at the next
@@ -140,7 +132,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                 groups.stream().map(groupCoordinatorOf(name)::partitionOf).distinct().toList();
         return store.isCoordinator(name)
                 ? store.propose(
-                        store.addPartitionsCommand(
+                        new ProducerTransactionCommand.Enlist(
                                 name, producer, List.copyOf(partitions), groupPartitions))
                 : notCoordinator();
     }
@@ -152,10 +144,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
             return notCoordinator();
         }
         return store.propose(
-                        store.supportsNumberedTransactions() || bumpsEpoch
-                                ? new ProducerTransactionCommand.Decide(
-                                        name, producer, commit, bumpsEpoch, randomProducerId())
-                                : new ProducerTransactionCommand.End(name, producer, commit, false))
+                        new ProducerTransactionCommand.Decide(
+                                name, producer, commit, bumpsEpoch, randomProducerId()))
                 .thenCompose(
                         outcome ->
                                 outcome instanceof Done
@@ -270,11 +260,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
             for (ProducerTransactionView view : replica.machine().producers()) {
                 if (view.state() == State.OPEN && state - view.sinceMs() > view.timeoutMs()) {
                     ProducerTransactionCommand abort =
-                            store.supportsNumberedTransactions()
-                                    ? new ProducerTransactionCommand.Expire(
-                                            view.name(), randomProducerId())
-                                    : new ProducerTransactionCommand.End(
-                                            view.name(), view.producer(), false, true);
+                            new ProducerTransactionCommand.Expire(view.name(), randomProducerId());
                     var unused = store.propose(abort).thenCompose(outcome -> finish(view.name()));
                 } else if (view.state().isEnding()) {
                     var unused = finish(view.name());

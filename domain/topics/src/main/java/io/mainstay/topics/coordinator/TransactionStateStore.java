@@ -1,7 +1,6 @@
 package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.GroupResponses;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /// Reads and changes the replicated state of producer transactions, whichever node leads its raft
 /// group. Used by the transaction coordinator, the group coordinator and partition leaders.
@@ -51,19 +49,15 @@ public final class TransactionStateStore {
     private final LeaderCalls leaders;
     private final TopicStore topicStore;
     private final CoordinatorPartitions coordinatorPartitions;
-    private final IntSupplier formatLevel;
     private final ReplicatedService<ProducerTransactionsMachine, Outcome> service;
 
-    /// @param formatLevel the cluster's [FormatLevel]
     public TransactionStateStore(
             ReplicatedService<ProducerTransactionsMachine, Outcome> service,
             LeaderCalls leaders,
-            TopicStore topicStore,
-            IntSupplier formatLevel) {
+            TopicStore topicStore) {
         this.topicStore = topicStore;
         this.coordinatorPartitions =
                 new CoordinatorPartitions(topicStore, TransactionCoordinator.TOPIC, PARTITIONS);
-        this.formatLevel = formatLevel;
         this.service = service;
         this.leaders = leaders;
         leaders.serve(
@@ -76,12 +70,6 @@ public final class TransactionStateStore {
 
     CoordinatorPartitions coordinatorPartitions() {
         return coordinatorPartitions;
-    }
-
-    /// Whether all nodes support numbered transactions, and therefore version 2 of the transaction
-    /// protocol.
-    public boolean supportsNumberedTransactions() {
-        return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
 
     /// Returns -1 before `__transaction_state` exists.
@@ -140,15 +128,6 @@ public final class TransactionStateStore {
         return reply;
     }
 
-    /// Builds the command that adds partitions to a producer's transaction, and opens it if
-    /// necessary.
-    ProducerTransactionCommand addPartitionsCommand(
-            String name, Producer producer, List<Long> partitions, List<Integer> groups) {
-        return supportsNumberedTransactions()
-                ? new ProducerTransactionCommand.Enlist(name, producer, partitions, groups)
-                : new ProducerTransactionCommand.Add(name, producer, partitions, groups);
-    }
-
     /// Checks that a write belongs to the producer's open transaction at some moment after this
     /// call. In version 2 of the protocol the write itself adds its partitions.
     ///
@@ -183,7 +162,7 @@ public final class TransactionStateStore {
         CompletableFuture<Outcome> current =
                 request.write().addsPartition()
                         ? write(
-                                addPartitionsCommand(
+                                new ProducerTransactionCommand.Enlist(
                                         name, producer, request.partitions(), request.groups()),
                                 false)
                         : awaitCaughtUp(replica.group())

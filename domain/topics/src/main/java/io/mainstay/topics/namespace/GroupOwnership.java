@@ -20,8 +20,7 @@ import java.util.function.Supplier;
 /// no owner ──claim, while the group has no members or offsets──▶ owned
 /// owned ──release, when a user whose role can write consumes in it──▶ no owner
 /// ```
-/// Until an upgrade from 0.2.0 is finalized, a claim also takes a group that is in use and has no
-/// owner. [LegacyGroups] covers the groups that nobody has claimed by then.
+/// [LegacyGroups] covers the groups that release 0.2.0 stored without an owner.
 public final class GroupOwnership {
 
     /// The groups that one user may own. Owners share [GroupSettingStore#MAX_GROUPS] with settings.
@@ -32,26 +31,19 @@ public final class GroupOwnership {
     private final String namespace;
     private final GroupOwnerStore owners;
     private final ConsumerGroupAdmin groups;
-    private final BooleanSupplier isFinalized;
     private final LegacyGroups legacy;
 
     /// @param owners the owners of the groups of all namespaces
-    /// @param hasLegacyGroups whether the namespace had groups before the upgrade was finalized
+    /// @param hasLegacyGroups whether release 0.2.0 had groups in the namespace
     GroupOwnership(
             String namespace,
             GroupOwnerStore owners,
             ConsumerGroupAdmin groups,
-            BooleanSupplier isFinalized,
             BooleanSupplier hasLegacyGroups) {
         this.namespace = namespace;
         this.owners = owners;
         this.groups = groups;
-        this.isFinalized = isFinalized;
-        this.legacy =
-                new LegacyGroups(
-                        owners,
-                        groups,
-                        () -> hasLegacyGroups.getAsBoolean() && isFinalized.getAsBoolean());
+        this.legacy = new LegacyGroups(owners, groups, hasLegacyGroups);
     }
 
     /// Starts marking the [LegacyGroups] if that is due. Call for each request of a group member,
@@ -108,15 +100,11 @@ public final class GroupOwnership {
         if (isInUse && awaitsMarks) {
             return completed(UNAVAILABLE);
         }
-        if (isInUse && isFinalized.getAsBoolean()) {
+        if (isInUse) {
             return completed(
                     new GroupAdmission.Denied(
                             "Group '%s' belongs to other users; use another group id, or an ACL that allows User:%s to read the group"
                                     .formatted(group, user)));
-        }
-        if (isInUse && owner(group) != null) {
-            // Several users share the group, as release 0.2.0 allowed. The first one keeps it.
-            return completed(GroupAdmission.ADMITTED);
         }
         return makeRoom(user)
                 .thenCompose(

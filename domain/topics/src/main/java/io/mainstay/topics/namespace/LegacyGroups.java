@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /// Lets the viewers of release 0.2.0 keep their groups, although it did not record who used one.
 ///
-/// Once after the upgrade is finalized, every group without an owner is marked as unclaimed. The
+/// Once after the upgrade, every group without an owner is marked as unclaimed. The
 /// first user that consumes in it removes the mark, and becomes the owner if it is one of those
 /// viewers. A mark is stored as an owner that is no valid user name: U+0001, then the creation time
 /// of the newest viewer. Such groups exist only in `default`. Thread-safe.
@@ -37,7 +37,7 @@ final class LegacyGroups {
     /// The latest attempt. Guarded by `this`.
     private CompletableFuture<?> marking = CompletableFuture.completedFuture(null);
 
-    /// @param isUpgraded whether release 0.2.0 had groups here, and the upgrade is finalized
+    /// @param isUpgraded whether release 0.2.0 had groups here
     LegacyGroups(GroupOwnerStore owners, ConsumerGroupAdmin groups, BooleanSupplier isUpgraded) {
         this.owners = owners;
         this.groups = groups;

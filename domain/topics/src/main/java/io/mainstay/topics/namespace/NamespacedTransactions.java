@@ -76,11 +76,6 @@ record NamespacedTransactions(String namespace, ProducerTransactions cluster)
     }
 
     @Override
-    public boolean supportsEpochBump() {
-        return cluster.supportsEpochBump();
-    }
-
-    @Override
     public boolean isCoordinator(String transactionalId) {
         return cluster.isCoordinator(StoredNames.of(namespace, transactionalId));
     }

@@ -93,7 +93,6 @@ public final class TopicNamespaces {
                         namespace,
                         cluster.groupOwners,
                         groups.admin(),
-                        cluster.transactions::supportsEpochBump,
                         () -> hasLegacyGroups(namespace)));
     }
 

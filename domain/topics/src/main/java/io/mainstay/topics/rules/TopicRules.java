@@ -16,7 +16,6 @@ import io.mainstay.topics.api.TopicView;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /// Validates topic changes before they are proposed.
@@ -28,35 +27,24 @@ public final class TopicRules {
     /// The limit per topic.
     public static final int MAX_PARTITIONS = 10_000;
 
-    /// Settings whose effect a node of release 0.2.0 would ignore, and which that release rejected.
-    private static final Set<TopicSetting> UNKNOWN_TO_LEGACY_NODES =
-            Set.of(
-                    TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES,
-                    TopicSetting.DELAYED_DELIVERY_ENABLE,
-                    TopicSetting.GZIP_LEVEL,
-                    TopicSetting.LZ4_LEVEL,
-                    TopicSetting.ZSTD_LEVEL);
-
     private TopicRules() {}
 
     /// Returns the rejection for a change, or `null` if it is valid.
     ///
     /// @param current the existing topic of that name, if any
-    /// @param legacy whether the cluster may still have nodes of release 0.2.0
     public static Result.@Nullable Rejected<TopicView> validate(
-            TopicChange change, @Nullable TopicView current, boolean legacy) {
+            TopicChange change, @Nullable TopicView current) {
         return switch (change) {
             case Create(String name, int partitions, var settings, int factor) -> {
                 Result.Rejected<TopicView> rejection = validateName(QualifiedName.nameOf(name));
                 rejection = rejection == null ? validatePartitions(partitions) : rejection;
                 rejection = rejection == null ? validateFactor(factor) : rejection;
-                yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
+                yield rejection == null ? validateSettings(settings, Map.of()) : rejection;
             }
             case Delete _ -> null;
             case Grow(String _, int partitions) -> validatePartitions(partitions);
             case Configure(String _, var settings) ->
-                    validateSettings(
-                            settings, current == null ? Map.of() : current.settings(), legacy);
+                    validateSettings(settings, current == null ? Map.of() : current.settings());
         };
     }
 
@@ -139,13 +127,11 @@ public final class TopicRules {
 
     /// As in Kafka, removing an unknown key is not an error.
     private static Result.@Nullable Rejected<TopicView> validateSettings(
-            Map<String, ? extends @Nullable String> changes,
-            Map<String, String> current,
-            boolean legacy) {
+            Map<String, ? extends @Nullable String> changes, Map<String, String> current) {
         for (Map.Entry<String, ? extends @Nullable String> entry : changes.entrySet()) {
             String value = entry.getValue();
             Result.Rejected<TopicView> rejection =
-                    value == null ? null : validateValue(entry.getKey(), value, legacy);
+                    value == null ? null : validateValue(entry.getKey(), value);
             if (rejection != null) {
                 return rejection;
             }
@@ -175,8 +161,7 @@ public final class TopicRules {
         return Long.parseLong(value == null ? setting.defaultValue() : value.trim());
     }
 
-    private static Result.@Nullable Rejected<TopicView> validateValue(
-            String key, String value, boolean legacy) {
+    private static Result.@Nullable Rejected<TopicView> validateValue(String key, String value) {
         TopicSetting setting = TopicSetting.of(key);
         if (setting == null) {
             return invalidSetting("Unknown topic setting '%s'".formatted(abbreviate(key)));
@@ -197,11 +182,7 @@ public final class TopicRules {
                     "%s is %s, above the node's limit of %d"
                             .formatted(key, canonical, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES));
         }
-        return legacy && UNKNOWN_TO_LEGACY_NODES.contains(setting)
-                ? invalidSetting(
-                        key
-                                + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'")
-                : null;
+        return null;
     }
 
     private static Result.Rejected<TopicView> invalidSetting(String message) {

@@ -12,7 +12,6 @@ import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.compact.CompactionFilter;
 import io.mainstay.topics.compact.CompactionPass;
 import io.mainstay.topics.compact.KeyOffsetMap;
-import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.rules.RetentionRules;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
@@ -185,9 +184,7 @@ final class CompactionScheduler {
         /// Higher than the limit for producers, because a batch can grow when it is recompressed.
         @Override
         public int maxBatchBytes() {
-            return group.group().acceptsLargeCommands()
-                    ? LargeCommands.MAX_BYTES
-                    : BatchRules.MAX_SMALL_BYTES;
+            return LargeCommands.MAX_BYTES;
         }
 
         private boolean await(CompletableFuture<?>... results) {

@@ -2,7 +2,6 @@ package io.mainstay.topics.service;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -12,7 +11,6 @@ import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecord;
 import io.mainstay.topics.api.HeldRecords;
@@ -42,7 +40,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /// Implements [HeldRecords], and runs releases and checks in the raft groups that this node leads.
 /// Thread-safe.
@@ -50,7 +47,6 @@ final class HeldRecordService implements HeldRecords {
     private final TopicStoreService store;
     private final ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions;
     private final LeaderCalls leaders;
-    private final IntSupplier formatLevel;
     private final Executor reader;
     private final ClusterClock clusterClock;
     private final HeldReleaser releaser;
@@ -62,14 +58,12 @@ final class HeldRecordService implements HeldRecords {
             ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
             LeaderCalls leaders,
             @Nullable PeerRpc rpc,
-            IntSupplier formatLevel,
             Executor reader,
             Clock clock,
             ClusterClock clusterClock) {
         this.store = store;
         this.partitions = partitions;
         this.leaders = leaders;
-        this.formatLevel = formatLevel;
         this.reader = reader;
         this.clusterClock = clusterClock;
         this.releaser = new HeldReleaser(store, reader, clock, clusterClock);
@@ -105,12 +99,8 @@ final class HeldRecordService implements HeldRecords {
         new HeldMetrics(store, partitions, meters).register(releaser::released, checks::sentChecks);
     }
 
-    private boolean isSupported() {
-        return formatLevel.getAsInt() >= FormatLevel.V0_3;
-    }
-
     private boolean mayBeHeld(MessageId id) {
-        return id.held() && id.topic().hasPartition(id.partition()) && isSupported();
+        return id.held() && id.topic().hasPartition(id.partition());
     }
 
     @Override
@@ -120,31 +110,18 @@ final class HeldRecordService implements HeldRecords {
             ByteBuffer batch,
             Hold hold,
             Consumer<Result<AppendedBatch>> done) {
-        if (isSupported()) {
-            store.forwarder()
-                    .append(
-                            topic,
-                            partition,
-                            batch,
-                            hold.startingAt(clusterClock.read().localMs()),
-                            done);
-        } else {
-            done.accept(
-                    new Result.Rejected<>(
-                            AppendError.INVALID,
-                            "Delayed and half messages are unavailable until 'mainstay cluster finalize' completes the upgrade"));
-        }
+        store.forwarder()
+                .append(
+                        topic,
+                        partition,
+                        batch,
+                        hold.startingAt(clusterClock.read().localMs()),
+                        done);
     }
 
     @Override
     public CompletableFuture<Outcome> commit(MessageId id, long token) {
-        return decide(
-                id,
-                formatLevel.getAsInt() >= FormatLevel.V0_4
-                        ? Decision.IDEMPOTENT_COMMIT
-                        : Decision.COMMIT,
-                token,
-                0);
+        return decide(id, Decision.IDEMPOTENT_COMMIT, token, 0);
     }
 
     @Override
@@ -154,9 +131,7 @@ final class HeldRecordService implements HeldRecords {
 
     @Override
     public CompletableFuture<Outcome> rollBackAfterCheck(MessageId id, long token, long windowMs) {
-        return formatLevel.getAsInt() >= FormatLevel.V0_4
-                ? decide(id, Decision.ROLL_BACK_AFTER_CHECK, token, windowMs)
-                : rollBack(id, token);
+        return decide(id, Decision.ROLL_BACK_AFTER_CHECK, token, windowMs);
     }
 
     /// Finds the copies of half messages in their topics' other partitions; none if a partition is unavailable.
@@ -167,7 +142,7 @@ final class HeldRecordService implements HeldRecords {
                 groups.addAll(topic.raftGroups());
             }
         }
-        if (groups.isEmpty() || formatLevel.getAsInt() < FormatLevel.V0_4) {
+        if (groups.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
         return partitions
@@ -277,7 +252,7 @@ final class HeldRecordService implements HeldRecords {
     @Override
     public CompletableFuture<List<HeldRecord>> list(
             TopicView topic, int partition, boolean half, long from, int max) {
-        return isSupported() && topic.hasPartition(partition)
+        return topic.hasPartition(partition)
                 ? partitions.read(
                         topic.raftGroups().get(partition),
                         HeldRpcs.LIST,
@@ -287,7 +262,7 @@ final class HeldRecordService implements HeldRecords {
 
     @Override
     public CompletableFuture<Map<Long, Counts>> counts(Collection<TopicView> topics) {
-        if (!isSupported() || topics.isEmpty()) {
+        if (topics.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         Set<Integer> groups = new TreeSet<>();

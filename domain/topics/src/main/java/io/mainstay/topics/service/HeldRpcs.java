@@ -75,7 +75,6 @@ final class HeldRpcs {
                     FieldCodec.of(Counts.class).by(FieldCodec.LONG),
                     HeldRpcs::counts);
 
-    /// From format level 6 on.
     static final Query<PartitionsMachine, List<CopySearch>, List<Copy>> COPIES =
             new Query<>(
                     MachineId.LOGS,

@@ -3,7 +3,6 @@ package io.mainstay.topics.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendError;
@@ -31,7 +30,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /// The write path of partitions. Checks `min.insync.replicas`, validates the batch and admits its
 /// producer, and then proposes the batch to the partition's raft group. Also writes transaction
@@ -44,7 +42,6 @@ final class PartitionAppender {
     private final ReplicaTracker replicas;
     private final BatchValidationQueue validation;
     private final LeaderCalls leaders;
-    private final IntSupplier formatLevel;
     private volatile @Nullable ProducerAppendHandler producers;
 
     PartitionAppender(
@@ -53,10 +50,8 @@ final class PartitionAppender {
             PartitionGroupLookup partitions,
             ReplicaTracker replicas,
             BatchValidationQueue validation,
-            LeaderCalls leaders,
-            IntSupplier formatLevel) {
+            LeaderCalls leaders) {
         this.leaders = leaders;
-        this.formatLevel = formatLevel;
         this.platform = platform;
         this.topics = topics;
         this.partitions = partitions;
@@ -70,8 +65,7 @@ final class PartitionAppender {
                 new ProducerAppendHandler(
                         transactionStore,
                         platform.clock(),
-                        platform.memory().store(StoreKind.PRODUCERS),
-                        formatLevel);
+                        platform.memory().store(StoreKind.PRODUCERS));
         leaders.serve(
                 PartitionRpcs.MARKER, (led, marker, done) -> appendMarker(led.id(), marker, done));
     }
@@ -139,7 +133,7 @@ final class PartitionAppender {
                 done);
     }
 
-    /// See [TopicStoreService#endTransaction]. From format level 5 on, every marker passes through
+    /// See [TopicStoreService#endTransaction]. Every marker passes through
     /// the leader's [ProducerAppendHandler].
     CompletableFuture<Boolean> endTransaction(
             long partition, long transaction, boolean commit, ByteBuffer marker) {
@@ -157,11 +151,7 @@ final class PartitionAppender {
         var request =
                 new PartitionRpcs.MarkerRequest(
                         partition, transaction, commit, PartitionRpcs.toArray(marker));
-        if (formatLevel.getAsInt() >= FormatLevel.V0_3) {
-            leaders.call(group, PartitionRpcs.MARKER, request, done);
-        } else {
-            appendMarker(group, request, done);
-        }
+        leaders.call(group, PartitionRpcs.MARKER, request, done);
         return stored;
     }
 

@@ -1,7 +1,6 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Fetches the offsets of partitions from their raft groups, wherever those are hosted. For stats,
@@ -37,7 +35,6 @@ final class PartitionOffsetFetcher {
     private final ReplicatedService<PartitionsMachine, Result<AppendedBatch>> service;
     private final Supplier<TopicsView> topics;
     private final DelayScheduler delays;
-    private final IntSupplier formatLevel;
     private final Map<Long, PartitionOffsets> cache = new ConcurrentHashMap<>();
     private volatile boolean cacheWasRead;
 
@@ -49,9 +46,7 @@ final class PartitionOffsetFetcher {
     PartitionOffsetFetcher(
             ReplicatedService<PartitionsMachine, Result<AppendedBatch>> service,
             Supplier<TopicsView> topics,
-            DelayScheduler delays,
-            IntSupplier formatLevel) {
-        this.formatLevel = formatLevel;
+            DelayScheduler delays) {
         this.service = service;
         this.topics = topics;
         this.delays = delays;
@@ -148,11 +143,7 @@ final class PartitionOffsetFetcher {
                                 });
     }
 
-    /// Returns none below format level 5, where nodes of release 0.2.0 would serve no query.
     private List<Long> withoutLocalState(TopicView topic) {
-        if (formatLevel.getAsInt() < FormatLevel.V0_3) {
-            return List.of();
-        }
         return topic.partitionIds().stream()
                 .filter(id -> localView(topic, TopicView.indexOf(id)) == null)
                 .toList();

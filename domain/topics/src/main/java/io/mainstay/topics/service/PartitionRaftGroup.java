@@ -175,14 +175,6 @@ final class PartitionRaftGroup implements AutoCloseable {
             boolean logAppendTime,
             @Nullable Checks checks,
             Consumer<Result<AppendedBatch>> done) {
-        if (!group.acceptsLargeCommands()) {
-            done.accept(
-                    new Rejected<>(
-                            AppendError.TOO_LARGE,
-                            "Batch of %d bytes exceeds the limit that applies until 'mainstay cluster finalize' completes the upgrade: %d"
-                                    .formatted(batch.remaining(), BatchRules.MAX_SMALL_BYTES)));
-            return;
-        }
         long status = group.timeMs();
         ByteBuffer header = PartitionCommandCodec.headerOf(batch);
         if (logAppendTime) {

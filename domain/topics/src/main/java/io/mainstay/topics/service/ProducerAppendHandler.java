@@ -3,7 +3,6 @@ package io.mainstay.topics.service;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.AppendedBatch;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /// Admits the batches of idempotent and transactional producers at the partition's leader.
 ///
@@ -57,7 +55,7 @@ final class ProducerAppendHandler {
 
     /// Appends a batch to its partition.
     interface Writer {
-        /// @param checks `null` for a batch without a producer, and below format level 5
+        /// @param checks `null` for a batch without a producer
         void write(ByteBuffer batch, @Nullable Checks checks, Consumer<Result<AppendedBatch>> done);
     }
 
@@ -79,7 +77,6 @@ final class ProducerAppendHandler {
     private final TransactionStateStore transactions;
     private final VerificationCache remotelyVerified;
     private final StoreMemory memory;
-    private final IntSupplier formatLevel;
 
     /// Batches queued behind one that is being verified. Guarded by itself.
     private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
@@ -88,13 +85,8 @@ final class ProducerAppendHandler {
     private final Map<Key, Integer> rejectedStarts = new ConcurrentHashMap<>();
 
     /// @param memory the store of producers
-    ProducerAppendHandler(
-            TransactionStateStore transactions,
-            Clock clock,
-            StoreMemory memory,
-            IntSupplier formatLevel) {
+    ProducerAppendHandler(TransactionStateStore transactions, Clock clock, StoreMemory memory) {
         this.memory = memory;
-        this.formatLevel = formatLevel;
         this.transactions = transactions;
         this.remotelyVerified = new VerificationCache(clock);
     }
@@ -235,17 +227,13 @@ final class ProducerAppendHandler {
     }
 
     private void write(Pending pending, long transaction) {
-        if (!transactions.supportsNumberedTransactions()) {
-            pending.writer.write(pending.batch, null, pending.done);
-            return;
-        }
         Key key = pending.key;
         int sequence = BatchHeader.read(pending.batch).sequence();
         Integer lowest = rejectedStarts.isEmpty() ? null : rejectedStarts.get(key);
         // In version 2 of the transaction protocol every transaction starts at sequence 0.
         boolean startsAtZero = pending.transaction != null && pending.transaction.addsPartition();
         SequenceCheck check =
-                memory.wasFull() && formatLevel.getAsInt() >= FormatLevel.V0_4
+                memory.wasFull()
                         ? SequenceCheck.KNOWN_PRODUCER
                         : lowest != null && lowest == sequence
                                 ? SequenceCheck.ANY_START

@@ -1,23 +1,16 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.FormatLevel;
-
 import java.util.Collection;
-import java.util.function.IntSupplier;
 
 /// Expires idle producers in the raft groups that this node leads, also in partitions that nobody
 /// appends to. A lost command is repeated in the next run.
 ///
 /// @param idleMs see [io.mainstay.topics.api.ProducerExpiration]
-record ProducerExpirer(
-        Collection<PartitionRaftGroup> groups, IntSupplier formatLevel, long idleMs) {
+record ProducerExpirer(Collection<PartitionRaftGroup> groups, long idleMs) {
     /// A producer may expire this fraction late, because each expiry scans all producers.
     private static final int SLACK_DIVISOR = 100;
 
     void run() {
-        if (formatLevel.getAsInt() < FormatLevel.V0_4) {
-            return;
-        }
         for (PartitionRaftGroup group : groups) {
             long dueBeforeMs = group.group().retentionTimeMs() - idleMs - idleMs / SLACK_DIVISOR;
             if (group.isLeader()

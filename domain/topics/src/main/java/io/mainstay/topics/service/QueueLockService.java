@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Implements [QueueLocks] with one command for each raft group. Thread-safe.
@@ -49,7 +48,6 @@ final class QueueLockService implements QueueLocks {
 
     private final ReplicatedService<QueueLocksMachine, List<Long>> locks;
     private final Supplier<TopicsView> topics;
-    private final IntSupplier formatLevel;
     private final ClusterClock clock;
     private final long source;
     private final AtomicLong requests = new AtomicLong();
@@ -58,11 +56,9 @@ final class QueueLockService implements QueueLocks {
             Platform platform,
             ClusterClock clock,
             ReplicatedService<QueueLocksMachine, List<Long>> locks,
-            Supplier<TopicsView> topics,
-            IntSupplier formatLevel) {
+            Supplier<TopicsView> topics) {
         this.locks = locks;
         this.topics = topics;
-        this.formatLevel = formatLevel;
         this.clock = clock;
         this.source = platform.random().nextLong();
     }
@@ -136,7 +132,7 @@ final class QueueLockService implements QueueLocks {
         Map<Integer, List<Long>> byGroup = new TreeMap<>();
         for (long id : new TreeSet<>(partitions)) {
             TopicView topic = topics.get().topicOf(id);
-            if (topic != null && formatLevel.getAsInt() >= QueueLockCommand.LEVEL) {
+            if (topic != null) {
                 byGroup.computeIfAbsent(
                                 topic.raftGroups().get(TopicView.indexOf(id)),
                                 _ -> new ArrayList<>())

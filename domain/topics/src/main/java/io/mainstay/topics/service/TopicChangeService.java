@@ -5,7 +5,6 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
@@ -49,11 +48,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
-/// read. Thread-safe.
+/// Validates topic changes, and proposes them to `meta`. Thread-safe.
 final class TopicChangeService {
 
     /// The limit for changes that are waiting to be written to `meta`.
@@ -64,7 +61,6 @@ final class TopicChangeService {
 
     private final Platform platform;
     private final TopicsMachine topics;
-    private final IntSupplier formatLevel;
     private final Function<TopicView, CompletableFuture<Void>> awaitOpen;
     private final ReplicationStatus replicas;
     private final GroupProvisioner provisioner;
@@ -83,7 +79,6 @@ final class TopicChangeService {
             Platform platform,
             RaftGroup meta,
             TopicsMachine topics,
-            IntSupplier formatLevel,
             Function<TopicView, CompletableFuture<Void>> awaitOpen,
             ReplicationStatus replicas,
             GroupProvisioner provisioner,
@@ -101,7 +96,6 @@ final class TopicChangeService {
         this.provisioner = provisioner;
         this.platform = platform;
         this.topics = topics;
-        this.formatLevel = formatLevel;
         this.awaitOpen = awaitOpen;
         this.replicas = replicas;
         this.changes = new CommandWriter<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES);
@@ -123,33 +117,11 @@ final class TopicChangeService {
                 || name.equals(TransactionCoordinator.TOPIC);
     }
 
-    private boolean isLegacyCluster() {
-        return formatLevel.getAsInt() < FormatLevel.V0_3;
-    }
-
-    private static boolean sets(TopicChange change, String key) {
-        return (change instanceof TopicChange.Create create && create.settings().get(key) != null)
-                || (change instanceof TopicChange.Configure configure
-                        && configure.settings().get(key) != null);
-    }
-
     private @Nullable Result<TopicView> validate(TopicChange change) {
-        // Release 0.3.0 does not know these settings.
-        for (TopicSetting setting :
-                List.of(TopicSetting.ROCKETMQ_MESSAGE_TYPE, TopicSetting.ROCKETMQ_ORDER)) {
-            if (formatLevel.getAsInt() < FormatLevel.V0_4 && sets(change, setting.key())) {
-                return new Result.Rejected<>(
-                        TopicError.BAD_SETTING,
-                        setting.key()
-                                + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'");
-            }
-        }
         Result<TopicView> internal = validateInternalTopic(change);
         TopicView current = topics.view().topic(change.name());
         Result<TopicView> rejected =
-                internal != null
-                        ? internal
-                        : TopicRules.validate(change, current, isLegacyCluster());
+                internal != null ? internal : TopicRules.validate(change, current);
         return rejected != null
                 ? rejected
                 : TopicTierRules.validate(
@@ -197,16 +169,13 @@ final class TopicChangeService {
     }
 
     private TopicMetadataCommand command(TopicChange change) {
-        TopicChange canonical = TopicRules.canonical(change);
-        return isLegacyCluster()
-                ? new TopicMetadataCommand.LegacyChange(newId(), canonical)
-                : new TopicMetadataCommand.Change(newId(), canonical);
+        return new TopicMetadataCommand.Change(newId(), TopicRules.canonical(change));
     }
 
-    /// Requests serials for the topics from before format level 5. Called periodically.
+    /// Requests serials for the topics that release 0.2.0 created. Called periodically.
     void assignMissingSerials() {
         TopicsView view = topics.view();
-        if (view.equals(serialsChecked) || isLegacyCluster()) {
+        if (view.equals(serialsChecked)) {
             return;
         }
         serialsChecked = view;
@@ -220,11 +189,9 @@ final class TopicChangeService {
 
     /// Marks let retention free disk space, so they are written even when the disk is full.
     void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
-        if (!isLegacyCluster()) {
-            TopicMetadataCommand command =
-                    new TopicMetadataCommand.MarkArrivals(topic.id(), topic.storedName(), marks);
-            write(command, true, _ -> {});
-        }
+        TopicMetadataCommand command =
+                new TopicMetadataCommand.MarkArrivals(topic.id(), topic.storedName(), marks);
+        write(command, true, _ -> {});
     }
 
     CompletableFuture<Result<TopicView>> change(
@@ -234,25 +201,21 @@ final class TopicChangeService {
             return CompletableFuture.completedFuture(rejected);
         }
         if (change instanceof TopicChange.Grow
-                && !isLegacyCluster()
                 && topics.view().topic(change.name()) instanceof TopicView topic) {
             return place(change, replicas.factor(topic), assignment, ASSIGNMENT_ATTEMPTS);
         }
         if (!(change instanceof TopicChange.Create create) || isInternal(change)) {
             return propose(withoutFactor(change));
         }
-        CompletableFuture<Result<TopicView>> created =
-                isLegacyCluster()
-                        ? propose(withoutFactor(create))
-                        : provisionAndCreate(create, assignment);
-        return created.thenApply(
-                outcome -> {
-                    if (outcome instanceof Result.Applied(TopicView topic)) {
-                        TopicSettingWarnings.logFactor(
-                                topic, create.replicationFactor(), replicas.factor(topic));
-                    }
-                    return outcome;
-                });
+        return provisionAndCreate(create, assignment)
+                .thenApply(
+                        outcome -> {
+                            if (outcome instanceof Result.Applied(TopicView topic)) {
+                                TopicSettingWarnings.logFactor(
+                                        topic, create.replicationFactor(), replicas.factor(topic));
+                            }
+                            return outcome;
+                        });
     }
 
     private CompletableFuture<Result<TopicView>> provisionAndCreate(
@@ -342,19 +305,7 @@ final class TopicChangeService {
                 (topic, indexes) ->
                         indexes.forEach(index -> names.add(new PartitionName(topic, index))));
         CompletableFuture<Result<TopicView>> result = new CompletableFuture<>();
-        if (isLegacyCluster()) {
-            TopicView topic = topics.view().topic(names.getFirst().topic());
-            result.complete(
-                    topic != null
-                                    && replicas.replicas(topic, names.getFirst().index())
-                                            .containsAll(nodes)
-                            ? new Result.Applied<>(topic)
-                            : new Result.Rejected<>(
-                                    TopicError.BAD_ASSIGNMENT,
-                                    "Partitions cannot move until the upgrade is completed with 'mainstay cluster finalize'"));
-        } else {
-            write(new Reassign(new Pin(group, nodes), names), true, result::complete);
-        }
+        write(new Reassign(new Pin(group, nodes), names), true, result::complete);
         return result;
     }
 

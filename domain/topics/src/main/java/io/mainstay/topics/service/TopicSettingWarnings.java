@@ -39,7 +39,7 @@ final class TopicSettingWarnings {
         }
         if (topic.legacy() && !topic.settings().isEmpty()) {
             LOG.warn(
-                    "Topic '{}': compression.type, timestamp bounds and min.insync.replicas take effect when it is altered after 'mainstay cluster finalize'",
+                    "Topic '{}': compression.type, timestamp bounds and min.insync.replicas take effect when one of its settings is altered",
                     topic.name());
         }
     }
@@ -48,7 +48,7 @@ final class TopicSettingWarnings {
     static void logFactor(TopicView topic, int requested, int factor) {
         if (requested != 0 && requested != factor) {
             LOG.warn(
-                    "Topic '{}' has replication factor {} instead of the requested {}: the factor is 1, 3 or 5, at least the cluster's minimum, and 3 until an upgrade is finalized",
+                    "Topic '{}' has replication factor {} instead of the requested {}: the factor is 1, 3 or 5, and at least the cluster's minimum",
                     topic.name(),
                     factor,
                     requested);

@@ -58,7 +58,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /// Implements [TopicStore] on this node's state machines. [PartitionAppender] writes records and
 /// [PartitionReader] reads them.
@@ -116,7 +115,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             ServiceRuntime runtime,
             RaftGroups hosted,
             TopicsMachine topics,
-            IntSupplier formatLevel,
             ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
             ReplicaTracker replicas,
@@ -143,24 +141,17 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.validation = new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES);
         this.appender =
                 new PartitionAppender(
-                        platform,
-                        topics,
-                        lookup,
-                        replicas,
-                        validation,
-                        runtime.leaderCalls(),
-                        formatLevel);
+                        platform, topics, lookup, replicas, validation, runtime.leaderCalls());
         this.forwarder =
                 new AppendForwarder(lookup, appender, runtime.leaderCalls(), platform.random());
         DelayScheduler delays = new DelayScheduler(platform.clock(), runtime);
-        this.offsets = new PartitionOffsetFetcher(partitions, topics::view, delays, formatLevel);
+        this.offsets = new PartitionOffsetFetcher(partitions, topics::view, delays);
         this.reconciler = new PartitionReconciler(groups, topics::view);
         this.changes =
                 new TopicChangeService(
                         platform,
                         hosted.meta(),
                         topics,
-                        formatLevel,
                         topic -> offsets.awaitOpen(topic, reconciler.open(topic)),
                         replicas,
                         provisioner,
@@ -188,8 +179,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         this::timestampSearch);
         forwardingReader.serve();
         this.unreadTimes =
-                new UnreadTimeLookup(
-                        topics::view, lookup, runtime.leaderCalls(), formatLevel, this::submit);
+                new UnreadTimeLookup(topics::view, lookup, runtime.leaderCalls(), this::submit);
         unreadTimes.serve();
         new ForwardedAppendHandler(topics::view, lookup, appender, platform.clock())
                 .serve(runtime, codecs::submit);
@@ -236,7 +226,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         offsets.tick();
         changes.assignMissingSerials();
         reconciler.reconcileIfNeeded();
-        replicas.poll();
         stoppedGuards.forEach(MinInSyncGuard::poll);
         stoppedGuards.removeIf(MinInSyncGuard::isIdle);
         reconciler.releaseWaitersWithoutReplica();

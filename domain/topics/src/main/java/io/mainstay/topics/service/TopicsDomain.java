@@ -59,7 +59,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
 /// consumer groups are stored in the data raft groups (kind `DATA`).
@@ -143,9 +142,7 @@ public final class TopicsDomain implements Domain {
                         hosted,
                         brokers,
                         context.services().get(GroupDirectory.class),
-                        context.dataGroups()::view,
-                        context.services().find(PeerRpc.class).orElse(null));
-        replicas.serve();
+                        context.dataGroups()::view);
         context.services()
                 .get(HealthChecks.class)
                 .addNodeCheck(
@@ -168,7 +165,6 @@ public final class TopicsDomain implements Domain {
                         runtime,
                         hosted,
                         topics,
-                        () -> context.placement().placement().level(),
                         data.partitions(),
                         brokers::remoteEndpoints,
                         replicas,
@@ -196,7 +192,6 @@ public final class TopicsDomain implements Domain {
     }
 
     private void startHeldRecordsAndLocks(ServiceRuntime runtime, TopicStoreService topicStore) {
-        IntSupplier level = () -> context.placement().placement().level();
         PeerRpc rpc = context.services().find(PeerRpc.class).orElse(null);
         ClusterClock clusterClock = context.services().get(ClusterClock.class);
         held =
@@ -205,7 +200,6 @@ public final class TopicsDomain implements Domain {
                         data.partitions(),
                         runtime.leaderCalls(),
                         rpc,
-                        level,
                         newThread("mainstay-held"),
                         context.platform().clock(),
                         clusterClock);
@@ -217,11 +211,7 @@ public final class TopicsDomain implements Domain {
                 .register(
                         QueueLocks.class,
                         new QueueLockService(
-                                context.platform(),
-                                clusterClock,
-                                data.queueLocks(),
-                                topics::view,
-                                level));
+                                context.platform(), clusterClock, data.queueLocks(), topics::view));
     }
 
     private void startServices(
@@ -254,11 +244,7 @@ public final class TopicsDomain implements Domain {
                         data.shares());
 
         TransactionStateStore transactionStore =
-                new TransactionStateStore(
-                        data.producers(),
-                        runtime.leaderCalls(),
-                        topicStore,
-                        () -> context.placement().placement().level());
+                new TransactionStateStore(data.producers(), runtime.leaderCalls(), topicStore);
         topicStore.setTransactionStore(transactionStore);
         ConsumerGroupCoordinators coordinator =
                 new ConsumerGroupCoordinators(
@@ -348,7 +334,6 @@ public final class TopicsDomain implements Domain {
         var expirer =
                 new ProducerExpirer(
                         topicStore.partitionGroups(),
-                        () -> context.placement().placement().level(),
                         context.settings().number(ProducerExpiration.SETTING.key()));
         runtime.every(EXPIRY_INTERVAL, expirer::run);
     }

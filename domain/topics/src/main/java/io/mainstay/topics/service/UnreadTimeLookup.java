@@ -3,7 +3,6 @@ package io.mainstay.topics.service;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.topics.api.GroupLag;
@@ -23,7 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Finds the timestamp of the first unread batch in the index of a partition's leader. Thread-safe.
@@ -33,7 +31,6 @@ record UnreadTimeLookup(
         Supplier<TopicsView> topics,
         PartitionGroupLookup partitions,
         LeaderCalls leaders,
-        IntSupplier formatLevel,
         Executor workers) {
 
     /// The timestamp of a position after which there is nothing to read.
@@ -90,12 +87,7 @@ record UnreadTimeLookup(
     private CompletableFuture<Void> call(
             int group, List<Position> positions, Map<Position, Long> found) {
         CompletableFuture<Result<List<Long>>> response = new CompletableFuture<>();
-        if (formatLevel.getAsInt() >= FormatLevel.V0_3) {
-            leaders.callIdempotent(group, TIMES, positions, response::complete);
-        } else {
-            // The leader may run release 0.2.0.
-            workers.execute(() -> response.complete(timestamps(group, positions)));
-        }
+        leaders.callIdempotent(group, TIMES, positions, response::complete);
         return response.thenAccept(
                 result -> {
                     List<Long> times = result.orElse(List.of());

@@ -246,10 +246,6 @@ public final class HeldBatches {
         return deduplicator.isPending(fingerprint);
     }
 
-    boolean hasRolledBack() {
-        return rolledBack > 0;
-    }
-
     private void update(HeldRecord old, State state, long dueMs, int sent) {
         var status =
                 new HeldRecord(old.number(), state, dueMs, Math.min(sent, MAX_CHECKS), old.bytes());
@@ -352,15 +348,13 @@ public final class HeldBatches {
     }
 
     /// @param withHandles false for a digest
-    void write(int version, SnapshotLongWriter out, boolean withHandles) {
+    void write(SnapshotLongWriter out, boolean withHandles) {
         out.put(counts.delayed());
         out.put(counts.half());
         out.put(counts.unresolved());
         out.put(counts.bytes());
         out.put(checksum);
-        if (version >= WITH_ROLLED_BACK) {
-            out.put(rolledBack);
-        }
+        out.put(rolledBack);
         if (withHandles) {
             delayedIndex.write(out);
             halfIndex.write(out);

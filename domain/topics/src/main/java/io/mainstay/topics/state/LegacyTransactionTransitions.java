@@ -15,8 +15,8 @@ import io.mainstay.topics.view.ProducerTransactionView;
 import org.jspecify.annotations.Nullable;
 
 /// The state transitions of producer transactions for commands of format level 2 (an older version
-/// of the command encoding), which old raft logs contain and which a cluster writes until its
-/// upgrade is finalized. They must never change: nodes of 0.2.0 apply the same entries.
+/// of the command encoding), which old raft logs contain. They must never change: replicas replay
+/// those entries at different times.
 final class LegacyTransactionTransitions {
 
     private LegacyTransactionTransitions() {}

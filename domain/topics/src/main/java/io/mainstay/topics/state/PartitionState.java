@@ -48,7 +48,7 @@ final class PartitionState {
     private static final long EXPIRATION_CHECK_INTERVAL_MS = 10L * 60 * 1000;
 
     /// The first snapshot version with a compacted prefix.
-    static final int WITH_COMPACTION = 2;
+    private static final int WITH_COMPACTION = 2;
 
     /// The first snapshot version with the number of each producer's last marker.
     static final int WITH_TRANSACTION_NUMBERS = 3;
@@ -345,11 +345,7 @@ final class PartitionState {
         return joined;
     }
 
-    boolean hasTransactionNumbers() {
-        return producers.values().stream().anyMatch(producer -> producer.lastMarker != 0);
-    }
-
-    void write(int version, SnapshotLongWriter out, boolean withHandles) {
+    void write(SnapshotLongWriter out, boolean withHandles) {
         out.put(id);
         out.put(start);
         out.put(end);
@@ -363,7 +359,7 @@ final class PartitionState {
             out.put(transaction.lastOffset());
         }
         out.put(producers.size());
-        producers.values().forEach(producer -> producer.write(version, out));
+        producers.values().forEach(producer -> producer.write(out));
         index.write(out, withHandles);
         compactedPrefix.write(out, withHandles);
     }

@@ -389,16 +389,13 @@ public final class PartitionsMachine
     private void write(SnapshotSink sink, boolean withHandles) {
         SnapshotLongWriter out = new SnapshotLongWriter(sink);
         out.put(partitions.size());
-        int version = writtenVersion();
-        partitions.values().forEach(partition -> partition.write(version, out, withHandles));
-        if (version >= WITH_HELD_BATCHES) {
-            out.put(held.size());
-            held.forEach(
-                    (id, batches) -> {
-                        out.put(id);
-                        batches.write(version, out, withHandles);
-                    });
-        }
+        partitions.values().forEach(partition -> partition.write(out, withHandles));
+        out.put(held.size());
+        held.forEach(
+                (id, batches) -> {
+                    out.put(id);
+                    batches.write(out, withHandles);
+                });
         out.flush();
     }
 
@@ -439,18 +436,6 @@ public final class PartitionsMachine
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public int writtenVersion() {
-        if (!held.isEmpty()) {
-            return held.values().stream().anyMatch(HeldBatches::hasRolledBack)
-                    ? HeldBatches.WITH_ROLLED_BACK
-                    : WITH_HELD_BATCHES;
-        }
-        return partitions.values().stream().anyMatch(PartitionState::hasTransactionNumbers)
-                ? PartitionState.WITH_TRANSACTION_NUMBERS
-                : PartitionState.WITH_COMPACTION;
     }
 
     @Override

@@ -42,10 +42,6 @@ final class PinTable {
         byGroup.values().removeIf(entry -> entry.holders.isEmpty());
     }
 
-    boolean isEmpty() {
-        return byGroup.isEmpty();
-    }
-
     Map<Integer, List<Integer>> nodesByGroup() {
         Map<Integer, List<Integer>> nodes = new TreeMap<>();
         byGroup.forEach((group, entry) -> nodes.put(group, entry.pin.nodes()));
@@ -54,7 +50,7 @@ final class PinTable {
 
     /// Writes nothing if there are no pins, so it must come last in the snapshot.
     void write(FieldWriter out) {
-        if (!isEmpty()) {
+        if (!byGroup.isEmpty()) {
             Reassign.FIELDS_CODEC.writeAll(
                     out,
                     byGroup.values().stream()

@@ -103,11 +103,9 @@ final class ProducerState {
                 transactionStartOffset);
     }
 
-    void write(int version, SnapshotLongWriter out) {
+    void write(SnapshotLongWriter out) {
         out.put(id);
-        if (version >= PartitionState.WITH_TRANSACTION_NUMBERS) {
-            out.put(lastMarker);
-        }
+        out.put(lastMarker);
         out.put(epoch);
         out.put(lastWriteMs);
         out.put(transactionStartOffset);

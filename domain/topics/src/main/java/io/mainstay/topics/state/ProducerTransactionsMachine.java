@@ -180,7 +180,6 @@ public final class ProducerTransactionsMachine
     @Override
     public void snapshot(SnapshotSink sink) {
         FieldWriter out = new FieldWriter(4096);
-        boolean extended = writtenVersion() == SNAPSHOT_VERSION;
         out.number(lastExpirationCheckMs);
         for (ProducerTransactionView view : producers.values()) {
             out.text(view.name()).number(view.producer().id()).number(view.producer().epoch());
@@ -190,12 +189,10 @@ public final class ProducerTransactionsMachine
             out.number(view.groups().size());
             view.groups().forEach(out::number);
             out.flag(view.committed()).number(view.previous().epoch());
-            if (extended) {
-                out.number(view.previous().id())
-                        .number(view.number())
-                        .number(view.endReason().number());
-                out.number(view.successor().id()).number(view.successor().epoch());
-            }
+            out.number(view.previous().id())
+                    .number(view.number())
+                    .number(view.endReason().number());
+            out.number(view.successor().id()).number(view.successor().epoch());
             sink.writeIfFull(out);
         }
         sink.write(out.finish());
@@ -255,22 +252,6 @@ public final class ProducerTransactionsMachine
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public int writtenVersion() {
-        return producers.values().stream().allMatch(ProducerTransactionsMachine::fitsFirstVersion)
-                ? FIRST_VERSION
-                : SNAPSHOT_VERSION;
-    }
-
-    private static boolean fitsFirstVersion(ProducerTransactionView view) {
-        Producer stored =
-                LegacyTransactionTransitions.previous(view.producer(), view.previous().epoch());
-        return view.number() == 0
-                && view.endReason() == EndReason.UNKNOWN
-                && view.successor().equals(Producer.NONE)
-                && view.previous().equals(stored);
     }
 
     @Override

@@ -408,7 +408,6 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, R
 
     private ByteBuffer bytes() {
         FieldWriter out = new FieldWriter(1024);
-        boolean extended = writtenVersion() == SNAPSHOT_VERSION;
         out.number(created).number(topics.size());
         for (TopicView topic : topics.values()) {
             out.text(topic.storedName());
@@ -418,15 +417,11 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, R
             topic.raftGroups().forEach(out::number);
             out.number(topic.settings().size());
             topic.settings().forEach((key, value) -> out.text(key).text(value));
-            if (extended) {
-                out.number(topic.legacy() ? 1 : 0);
-                TopicMetadataCommand.MarkArrivals.MARKS_CODEC.write(out, topic.arrivalMarks());
-                FieldCodec.INT.writeAll(out, topic.serials());
-            }
+            out.number(topic.legacy() ? 1 : 0);
+            TopicMetadataCommand.MarkArrivals.MARKS_CODEC.write(out, topic.arrivalMarks());
+            FieldCodec.INT.writeAll(out, topic.serials());
         }
-        if (extended) {
-            out.number(lastSerial);
-        }
+        out.number(lastSerial);
         pins.write(out);
         return out.finish();
     }
@@ -479,16 +474,6 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, R
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public int writtenVersion() {
-        return pins.isEmpty()
-                        && lastSerial == 0
-                        && topics.values().stream()
-                                .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
-                ? LEGACY_SNAPSHOT
-                : SNAPSHOT_VERSION;
     }
 
     @Override

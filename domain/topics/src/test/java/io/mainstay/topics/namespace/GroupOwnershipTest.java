@@ -22,12 +22,10 @@ class GroupOwnershipTest {
 
     private final Map<String, String> owners = new HashMap<>();
     private final Set<String> groupsInUse = new HashSet<>();
-    private boolean finalized = true;
     private boolean upgraded;
     private boolean coordinatorIsDown;
     private final GroupOwnership ownership =
-            new GroupOwnership(
-                    "default", new Owners(), new Groups(), () -> finalized, () -> upgraded);
+            new GroupOwnership("default", new Owners(), new Groups(), () -> upgraded);
 
     private GroupAdmission claim(String group, String user) {
         return ownership.claim(group, user, 100).join();
@@ -39,18 +37,6 @@ class GroupOwnershipTest {
         groupsInUse.add("mine");
         assertThat(claim("mine", "bob")).isInstanceOf(GroupAdmission.Denied.class);
         assertThat(claim("mine", "ann")).isEqualTo(GroupAdmission.ADMITTED);
-    }
-
-    @Test
-    void aViewerKeepsTheGroupsThatItUsesBeforeAnUpgradeIsFinalized() {
-        groupsInUse.addAll(List.of("active", "idle"));
-        finalized = false;
-        assertThat(claim("active", "ann")).isEqualTo(GroupAdmission.ADMITTED);
-        assertThat(claim("active", "bob")).isEqualTo(GroupAdmission.ADMITTED);
-        finalized = true;
-        assertThat(claim("active", "ann")).isEqualTo(GroupAdmission.ADMITTED);
-        assertThat(claim("active", "bob")).isInstanceOf(GroupAdmission.Denied.class);
-        assertThat(claim("idle", "ann")).isInstanceOf(GroupAdmission.Denied.class);
     }
 
     @Test

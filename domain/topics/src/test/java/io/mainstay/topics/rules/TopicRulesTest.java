@@ -118,7 +118,7 @@ class TopicRulesTest {
                 }
             }
         }
-        // Release 0.2.0 accepted further values for these.
+        // Stored topics may have values for these that Kafka rejects.
         assertThat(lenient)
                 .containsExactly(
                         "delete.retention.ms",
@@ -131,27 +131,21 @@ class TopicRulesTest {
                         "segment.ms");
     }
 
-    private static String rejection(Map<String, String> settings, boolean legacy) {
+    private static String rejection(Map<String, String> settings) {
         Result.Rejected<TopicView> rejected =
-                TopicRules.validate(new Create("t", 1, settings), null, legacy);
+                TopicRules.validate(new Create("t", 1, settings), null);
         return rejected == null ? "" : rejected.message();
     }
 
     @Test
     void settingThatCannotTakeEffectIsRejectedByName() {
-        assertThat(rejection(Map.of("remote.storage.enable", "False"), false)).isEmpty();
+        assertThat(rejection(Map.of("remote.storage.enable", "False"))).isEmpty();
 
-        assertThat(rejection(Map.of("max.decompressed.message.bytes", "100000000"), false))
+        assertThat(rejection(Map.of("max.decompressed.message.bytes", "100000000")))
                 .contains("max.decompressed.message.bytes");
-        assertThat(
-                        rejection(
-                                Map.of("min.compaction.lag.ms", "9", "max.compaction.lag.ms", "8"),
-                                false))
+        assertThat(rejection(Map.of("min.compaction.lag.ms", "9", "max.compaction.lag.ms", "8")))
                 .contains("min.compaction.lag.ms");
-        assertThat(rejection(Map.of("compression.zstd.level", "5"), false)).isEmpty();
-        assertThat(rejection(Map.of("compression.zstd.level", "5"), true))
-                .contains("compression.zstd.level");
-        assertThat(rejection(Map.of("compression.type", "zstd"), true)).isEmpty();
+        assertThat(rejection(Map.of("compression.zstd.level", "5"))).isEmpty();
     }
 
     private static List<TopicSetting> kafkaSettings() {

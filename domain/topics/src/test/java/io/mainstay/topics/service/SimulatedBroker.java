@@ -2,7 +2,6 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.Proposal;
@@ -101,10 +100,9 @@ final class SimulatedBroker {
                         runtime,
                         host.groups(),
                         topics,
-                        () -> FormatLevel.NEWEST,
                         data.partitions(),
                         others::remoteEndpoints,
-                        new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT, null),
+                        new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT),
                         (_, _) -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR),
                         (_, _) -> CompletableFuture.completedFuture(1),
                         new PreferredLeaderElector(
@@ -122,24 +120,13 @@ final class SimulatedBroker {
                         data.partitions(),
                         runtime.leaderCalls(),
                         rpc,
-                        () -> FormatLevel.NEWEST,
                         host.eventLoop(5_000_000),
                         real.clock(),
                         clusterClock);
         held.start();
-        locks =
-                new QueueLockService(
-                        platform,
-                        clusterClock,
-                        data.queueLocks(),
-                        topics::view,
-                        () -> FormatLevel.NEWEST);
+        locks = new QueueLockService(platform, clusterClock, data.queueLocks(), topics::view);
         TransactionStateStore log =
-                new TransactionStateStore(
-                        data.producers(),
-                        runtime.leaderCalls(),
-                        topicStore,
-                        () -> FormatLevel.NEWEST);
+                new TransactionStateStore(data.producers(), runtime.leaderCalls(), topicStore);
         topicStore.setTransactionStore(log);
         groups =
                 new ConsumerGroupCoordinators(

@@ -48,7 +48,6 @@ class TopicsMachineTest {
     void aTopicOfTheEarlierReleaseKeepsItsBehaviourUntilItIsAltered() {
         apply(new LegacyChange(ID, new Create("t", 1, Map.of("compression.type", "gzip"))));
         apply(new LegacyChange(ID, new Configure("t", Map.of("retention.ms", "1"))));
-        assertThat(machine.writtenVersion()).isEqualTo(1);
         BatchPolicy before = BatchPolicy.of(apply(new Change(ID, new Grow("t", 2))));
 
         assertThat(before.compression()).isNull();

@@ -1,7 +1,5 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.ProducerTransactions;
-
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -18,16 +16,13 @@ import java.util.Set;
 
 /// Handles ApiVersions, every client's first request, by listing the supported API keys and
 /// versions.
-record ApiVersionsCall(
-        KafkaConfig config,
-        KafkaHandlerRegistry handlers,
-        KafkaVersionTable versionTable,
-        ProducerTransactions transactions,
-        int node) {
+record ApiVersionsCall(KafkaConfig config, KafkaHandlerRegistry handlers, int node) {
 
     /// Kafka's feature flags, each with the level that a node implements.
     private static final Map<String, Integer> FEATURES =
             Map.of("metadata.version", 33, "group.version", 1, "share.version", 2);
+
+    private static final short TRANSACTION_VERSION = 2;
 
     void apiVersions(KafkaCall call) {
         if (call.context().header.isApiVersionSupported()
@@ -62,14 +57,13 @@ record ApiVersionsCall(
                                             // these old versions, although it never sends them.
                                             ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
                                             : key.oldestVersion())
-                            .setMaxVersion(versionTable.maxVersion(key)));
+                            .setMaxVersion(KafkaVersionTable.maxVersion(key)));
         }
         ApiVersionsResponseData response =
                 new ApiVersionsResponseData().setErrorCode(error.code()).setApiKeys(versions);
         // Clients accept changed features only with a higher epoch.
-        short transactionVersion = (short) (transactions.supportsEpochBump() ? 2 : 1);
-        response.setFinalizedFeaturesEpoch(transactionVersion);
-        addFeature(response, "transaction.version", transactionVersion);
+        response.setFinalizedFeaturesEpoch(TRANSACTION_VERSION);
+        addFeature(response, "transaction.version", TRANSACTION_VERSION);
         FEATURES.forEach((name, level) -> addFeature(response, name, level.shortValue()));
         call.respond(response);
     }

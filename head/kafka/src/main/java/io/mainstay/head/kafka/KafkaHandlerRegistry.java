@@ -80,7 +80,6 @@ final class KafkaHandlerRegistry {
             KafkaConfig config,
             TopicNamespace namespace,
             NodeServices services,
-            KafkaVersionTable versions,
             ResponseMemory responseMemory,
             Platform platform) {
         TopicStore logs = namespace.store();
@@ -113,8 +112,7 @@ final class KafkaHandlerRegistry {
         OffsetCalls offsets = new OffsetCalls(logs, topics);
         handlers.put(
                 ApiKeys.API_VERSIONS,
-                new ApiVersionsCall(config, this, versions, transactions, logs.nodeId())
-                        ::apiVersions);
+                new ApiVersionsCall(config, this, logs.nodeId())::apiVersions);
         permissionAwareHandlers.put(ApiKeys.METADATA, metadata::metadata);
         permissionAwareHandlers.put(
                 ApiKeys.DESCRIBE_TOPIC_PARTITIONS, metadata::describeTopicPartitions);

@@ -32,7 +32,6 @@ final class KafkaRequestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRequestDispatcher.class);
 
     private final KafkaConfig config;
-    private final KafkaVersionTable versions;
     private final Function<String, NamespaceHandlers> createHandlers;
     private final Map<String, NamespaceHandlers> byNamespace = new ConcurrentHashMap<>();
     private final Set<ApiKeys> supportedKeys;
@@ -55,18 +54,12 @@ final class KafkaRequestDispatcher {
         this.socketBuffers = memory.pool(PoolKind.SOCKET_BUFFERS).partOf("kafka");
         this.parsedMemory = memory.pool(PoolKind.KAFKA_REQUESTS);
         TopicNamespaces namespaces = services.get(TopicNamespaces.class);
-        this.versions = new KafkaVersionTable(namespaces.in(NamespaceName.DEFAULT).transactions());
         this.createHandlers =
                 name -> {
                     TopicNamespace namespace = namespaces.in(name);
                     return new NamespaceHandlers(
                             new KafkaHandlerRegistry(
-                                    config,
-                                    namespace,
-                                    services,
-                                    versions,
-                                    responseMemory,
-                                    platform),
+                                    config, namespace, services, responseMemory, platform),
                             new KafkaAclAuthorizer(namespace.store(), namespace.acls()),
                             new TopicMetadataBarrier(namespace.store()));
                 };
@@ -113,7 +106,7 @@ final class KafkaRequestDispatcher {
                 supportedKeys.contains(key)
                         || key == ApiKeys.SASL_HANDSHAKE
                         || key == ApiKeys.SASL_AUTHENTICATE;
-        return known && versions.supports(key, version);
+        return known && KafkaVersionTable.supports(key, version);
     }
 
     /// @param user the sender, whose role has already been checked

@@ -1,14 +1,12 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.ProducerTransactions;
-
 import org.apache.kafka.common.protocol.ApiKeys;
 
 import java.util.Map;
 
 /// The request versions that this node supports: those of the Kafka library, with the exceptions
 /// listed here.
-record KafkaVersionTable(ProducerTransactions transactions) {
+final class KafkaVersionTable {
 
     /// The highest supported version of requests that are not supported in all versions. Later
     /// versions name topics by id only, or are sent by brokers.
@@ -19,19 +17,14 @@ record KafkaVersionTable(ProducerTransactions transactions) {
                     ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 3,
                     ApiKeys.TXN_OFFSET_COMMIT, (short) 5);
 
-    /// The highest version of EndTxn and TxnOffsetCommit until an upgrade is finalized.
-    private static final short LAST_WITHOUT_EPOCH_BUMP = 4;
+    private KafkaVersionTable() {}
 
-    short maxVersion(ApiKeys key) {
-        if ((key == ApiKeys.END_TXN || key == ApiKeys.TXN_OFFSET_COMMIT)
-                && !transactions.supportsEpochBump()) {
-            return LAST_WITHOUT_EPOCH_BUMP;
-        }
+    static short maxVersion(ApiKeys key) {
         return MAX_VERSIONS.getOrDefault(key, key.latestVersion(false));
     }
 
     /// Whether this version is supported. [ApiKeys#API_VERSIONS] gets a response in any version.
-    boolean supports(ApiKeys key, short version) {
+    static boolean supports(ApiKeys key, short version) {
         return key == ApiKeys.API_VERSIONS
                 || (key.isVersionSupported(version) && version <= maxVersion(key));
     }
