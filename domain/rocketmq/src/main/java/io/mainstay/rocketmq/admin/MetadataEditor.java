@@ -4,7 +4,6 @@ import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.RocketMqNames;
@@ -35,8 +34,7 @@ public record MetadataEditor(AdminSession admin) {
     /// @param messageType a value of [TopicSetting#ROCKETMQ_MESSAGE_TYPE]; `null` keeps the current one
     public record TopicConfig(int queues, boolean isOrdered, @Nullable String messageType) {}
 
-    /// Creates a topic, or adds queues to it and changes its settings. Until an upgrade from 0.3.0 is
-    /// finalized, these are not stored.
+    /// Creates a topic, or adds queues to it and changes its settings.
     public void putTopic(String name, TopicConfig config) {
         int queues = config.queues;
         admin.awaitCurrentMetadata();
@@ -64,7 +62,7 @@ public record MetadataEditor(AdminSession admin) {
         if (config.isOrdered != Boolean.parseBoolean(topic.setting(TopicSetting.ROCKETMQ_ORDER))) {
             changes.put(TopicSetting.ROCKETMQ_ORDER.key(), String.valueOf(config.isOrdered));
         }
-        if (!changes.isEmpty() && admin.broker().supports(FormatLevel.V0_4)) {
+        if (!changes.isEmpty()) {
             if (existing.isPresent()) {
                 admin.user().permissions().checkTopic(KafkaAcl.ALTER, name);
             }

@@ -9,14 +9,12 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.SettingValues;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
-import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.RocketMqNames;
@@ -41,7 +39,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 
 /// The broker of one node, which heads get from the node's services. Thread-safe.
 public final class Broker implements AutoCloseable {
@@ -59,7 +56,6 @@ public final class Broker implements AutoCloseable {
     private final PeerRpc rpc;
     private final TopicNamespaces namespaces;
     private final BrokerSettings settings;
-    private final IntSupplier formatLevel;
     private final MessageReader reader;
     private final MessageWriter writer;
     private final ClientRegistry clients;
@@ -69,13 +65,7 @@ public final class Broker implements AutoCloseable {
     /// The groups that have recently passed their namespace's quota.
     private final Set<GroupKey> withinQuota = ConcurrentHashMap.newKeySet();
 
-    /// @param formatLevel the level that all nodes support
-    public Broker(
-            NodeServices services,
-            Platform platform,
-            SettingValues values,
-            IntSupplier formatLevel) {
-        this.formatLevel = formatLevel;
+    public Broker(NodeServices services, Platform platform, SettingValues values) {
         clock = platform.clock();
         clusterClock = services.get(ClusterClock.class);
         rpc = services.get(PeerRpc.class);
@@ -105,12 +95,7 @@ public final class Broker implements AutoCloseable {
                                                 .groupSettings()
                                                 .value(key.name(), GroupSetting.ROCKETMQ_NOTIFY)));
         keyIndex = new KeyIndex(platform, rpc, namespaces);
-        rates =
-                new MessageRates(
-                        rpc,
-                        clock,
-                        platform.memory().pool(PoolKind.ROCKETMQ_CLIENTS),
-                        () -> supports(FormatLevel.V0_4));
+        rates = new MessageRates(rpc, clock, platform.memory().pool(PoolKind.ROCKETMQ_CLIENTS));
         rpc.serve(
                 ClientRpcs.OFFSETS_RESET,
                 (_, reset, done) -> {
@@ -127,30 +112,14 @@ public final class Broker implements AutoCloseable {
         runtime.every(Duration.ofSeconds(30), withinQuota::clear);
         runtime.every(Duration.ofSeconds(30), filters::forgetAttempts);
         runtime.every(Duration.ofSeconds(30), rates::expire);
-        runtime.every(Duration.ofSeconds(5), ifFinalized(keyIndex::tick));
+        runtime.every(Duration.ofSeconds(5), keyIndex::tick);
         OffsetRenewer renewer = new OffsetRenewer(namespaces, clock);
-        runtime.every(Duration.ofSeconds(5), ifFinalized(renewer::tick));
-    }
-
-    /// Whether all nodes support a format level.
-    public boolean supports(int level) {
-        return formatLevel.getAsInt() >= level;
-    }
-
-    private Runnable ifFinalized(Runnable task) {
-        return () -> {
-            if (supports(FormatLevel.V0_3)) {
-                task.run();
-            }
-        };
+        runtime.every(Duration.ofSeconds(5), renewer::tick);
     }
 
     /// Returns whether remoting consumers of a group read a topic. They keep their own positions, and
     /// would overwrite offsets that are changed without notifying them.
     public CompletableFuture<Boolean> hasRemotingConsumers(String group, TopicView topic) {
-        if (!supports(FormatLevel.V0_3)) {
-            return CompletableFuture.completedFuture(false);
-        }
         String name = RocketMqNames.clientTopic(topic.name());
         return clients.members(new GroupKey(topic.namespace(), group, false))
                 .thenApply(
@@ -163,9 +132,6 @@ public final class Broker implements AutoCloseable {
 
     /// Keeps the last commits of consumers that have just unregistered from undoing a reset that follows.
     public CompletableFuture<?> fenceFormerMembers(String group, TopicView topic) {
-        if (!supports(FormatLevel.V0_4)) {
-            return CompletableFuture.allOf();
-        }
         Map<Long, Long> offsets = new TreeMap<>();
         topic.partitionIds().forEach(id -> offsets.put(id, ClientRpcs.OffsetsReset.UNANNOUNCED));
         return fenceCommits(
@@ -177,10 +143,6 @@ public final class Broker implements AutoCloseable {
     ///
     /// @param host the client's IP address, for ACLs
     public BrokerSession session(Principal user, String host) {
-        if (!supports(FormatLevel.V0_3)) {
-            throw BrokerException.unavailable(
-                    "RocketMQ is not available until the upgrade is completed with 'mainstay cluster finalize'");
-        }
         TopicNamespace namespace = namespaces.in(user.home());
         BrokerPermissions permissions = new BrokerPermissions(user, host, namespace.acls());
         permissions.checkRole(Action.READ);

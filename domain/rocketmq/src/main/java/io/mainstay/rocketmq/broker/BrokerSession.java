@@ -6,7 +6,6 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.BrokerException.Reason;
 import io.mainstay.rocketmq.api.ClientChannel;
@@ -94,7 +93,7 @@ public final class BrokerSession {
                         Optional.ofNullable(topics.topic(stored)).map(BrokerSession::checkHasIds));
     }
 
-    /// A topic from 0.2.0 gets the serials for its message ids shortly after the upgrade is finalized.
+    /// A topic from 0.2.0 gets the serials for its message ids shortly after the upgrade.
     private static TopicView checkHasIds(TopicView topic) {
         if (topic.serials().size() < topic.partitions()) {
             throw BrokerException.unavailable(
@@ -472,9 +471,7 @@ public final class BrokerSession {
     public CompletableFuture<Map<Integer, Long>> pullOffsets(String group, TopicView topic) {
         permissions.checkGroup(KafkaAcl.DESCRIBE, group);
         return broker.clients()
-                .pullOffsets(
-                        new ClientRpcs.GroupTopic(key(group, false), topic.number()),
-                        broker.supports(FormatLevel.V0_4));
+                .pullOffsets(new ClientRpcs.GroupTopic(key(group, false), topic.number()));
     }
 
     /// Makes all reachable nodes ignore the commits of a group's push consumers until these have

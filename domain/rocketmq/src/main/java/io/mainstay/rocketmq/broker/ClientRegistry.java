@@ -401,21 +401,13 @@ public final class ClientRegistry {
     }
 
     /// Returns the offset after the latest pull in each queue.
-    ///
-    /// @param asksOthers whether the other nodes serve this call
-    CompletableFuture<Map<Integer, Long>> pullOffsets(
-            ClientRpcs.GroupTopic request, boolean asksOthers) {
+    CompletableFuture<Map<Integer, Long>> pullOffsets(ClientRpcs.GroupTopic request) {
         CompletableFuture<Stream<PullOffset>> all = new CompletableFuture<>();
-        if (asksOthers) {
-            rpc.callAll(
-                    ClientRpcs.PULL_OFFSETS,
-                    request,
-                    responses ->
-                            all.complete(
-                                    responses.byNode().values().stream().flatMap(List::stream)));
-        } else {
-            all.complete(localPullOffsets(request).stream());
-        }
+        rpc.callAll(
+                ClientRpcs.PULL_OFFSETS,
+                request,
+                responses ->
+                        all.complete(responses.byNode().values().stream().flatMap(List::stream)));
         return all.thenApply(
                 pulls ->
                         pulls.sorted(Comparator.comparingLong(PullOffset::ageMs))

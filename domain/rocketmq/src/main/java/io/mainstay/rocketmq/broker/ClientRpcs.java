@@ -70,7 +70,7 @@ final class ClientRpcs {
                     FieldCodec.BYTES);
 
     /// Makes a node ignore the stale commits of its push consumers, and responds when their earlier
-    /// ones have ended. Release 0.3.0 does not respond.
+    /// ones have ended.
     static final RpcMethod<OffsetsReset, Boolean> OFFSETS_RESET =
             new RpcMethod<>(
                     RpcMethod.Numbers.ROCKETMQ_OFFSETS_RESET,

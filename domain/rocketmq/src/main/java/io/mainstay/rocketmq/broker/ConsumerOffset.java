@@ -2,7 +2,6 @@ package io.mainstay.rocketmq.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -82,9 +81,7 @@ public final class ConsumerOffset {
     /// filter's position, it is stored first, for [#checkStart] at any node.
     private CompletableFuture<Long> offsetForAnyFilter(Position position) {
         long offset = view.slowestOffset(name, position);
-        if (offset <= position.queried()
-                || !position.isAnyReaderBelow(offset)
-                || !broker.supports(FormatLevel.V0_4)) {
+        if (offset <= position.queried() || !position.isAnyReaderBelow(offset)) {
             return completedFuture(offset);
         }
         return broker.offsets
@@ -111,13 +108,10 @@ public final class ConsumerOffset {
                 .thenApplyAsync(
                         position -> {
                             long start = rangesAhead(position).firstOffsetFor(own.parse());
-                            long queried =
-                                    broker.supports(FormatLevel.V0_4)
-                                            ? position.queried()
-                                            : position.offset();
                             boolean isUncertain =
                                     position.byReader().containsKey(reader)
-                                            && (start < queried || progress.hasOtherReader(reader));
+                                            && (start < position.queried()
+                                                    || progress.hasOtherReader(reader));
                             progress.onStartChecked(
                                     reader, isUncertain ? start : GroupOffsetStore.NONE);
                             return this;
@@ -155,17 +149,13 @@ public final class ConsumerOffset {
     }
 
     private void retainFilters(Map<Integer, GroupMember.Subscription> byReader) {
-        if (broker.supports(FormatLevel.V0_4)) {
-            byReader.forEach((reader, each) -> broker.filters.retain(key, reader, each));
-        }
+        byReader.forEach((reader, each) -> broker.filters.retain(key, reader, each));
     }
 
     private @Nullable String storedFilter() {
-        return broker.supports(FormatLevel.V0_4)
-                ? consumer.subscriptionTo(name)
-                        .map(own -> broker.filters.encode(key, reader, own))
-                        .orElse(null)
-                : null;
+        return consumer.subscriptionTo(name)
+                .map(own -> broker.filters.encode(key, reader, own))
+                .orElse(null);
     }
 
     CompletableFuture<Position> retainedPosition() {

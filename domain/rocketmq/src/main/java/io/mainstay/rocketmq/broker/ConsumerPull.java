@@ -2,7 +2,6 @@ package io.mainstay.rocketmq.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.PullRequest;
 import io.mainstay.rocketmq.api.PullResult;
@@ -160,18 +159,12 @@ public final class ConsumerPull {
                             if (request.offset() < replayEnd && (isShared || !ahead.isEmpty())) {
                                 PullResult replay = read.before(replayEnd);
                                 return progress.isResuming()
-                                        ? current.ownedBy(
-                                                self, broker.supports(FormatLevel.V0_4), replay)
+                                        ? current.ownedBy(self, replay)
                                         : replay;
                             }
                             PullResult unconsumed = ahead.removeFrom(read);
                             return isShared
-                                    ? current.shareOf(
-                                            self,
-                                            holdsLock,
-                                            broker.supports(FormatLevel.V0_4),
-                                            unconsumed,
-                                            position)
+                                    ? current.shareOf(self, holdsLock, unconsumed, position)
                                     : unconsumed;
                         },
                         broker.scheduler);

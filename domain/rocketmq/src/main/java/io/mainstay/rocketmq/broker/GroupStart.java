@@ -2,7 +2,6 @@ package io.mainstay.rocketmq.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.topics.api.GroupOffsetStore.Commit;
@@ -50,7 +49,7 @@ public final class GroupStart {
     }
 
     private CompletableFuture<Boolean> storeEnd(long partition, long end) {
-        return broker.supports(FormatLevel.V0_4) && view.startsAtEnd()
+        return view.startsAtEnd()
                 ? broker.offsets
                         .commit(key, Commit.ofStart(partition, end), null)
                         .thenApply(String::isEmpty)

@@ -220,13 +220,7 @@ final class GroupView {
     /// Removes the messages that other cohorts have consumed, and ends the result before the first one that they still have to consume.
     ///
     /// @param holdsLock whether the member has locked the queue, so that the others cannot read it
-    /// @param isBalanced false while nodes of release 0.3.0 may give every message to the first cohort
-    PullResult shareOf(
-            GroupMember member,
-            boolean holdsLock,
-            boolean isBalanced,
-            PullResult read,
-            Position position) {
+    PullResult shareOf(GroupMember member, boolean holdsLock, PullResult read, Position position) {
         List<StoredMessage> own = new ArrayList<>();
         long next = read.nextOffset();
         List<Share> shares = shares();
@@ -250,7 +244,7 @@ final class GroupView {
                                                     > stored.offset())) {
                 continue;
             }
-            if (!holdsLock && !isOwner(member, stored, candidates, isBalanced, shares)) {
+            if (!holdsLock && !isOwner(member, stored, candidates, shares)) {
                 next = stored.offset();
                 break;
             }
@@ -260,33 +254,21 @@ final class GroupView {
     }
 
     /// Removes the messages that belong to other cohorts.
-    PullResult ownedBy(GroupMember member, boolean isBalanced, PullResult read) {
+    PullResult ownedBy(GroupMember member, PullResult read) {
         List<Share> shares = shares();
         return read.narrow(
                 read.messages().stream()
-                        .filter(
-                                stored ->
-                                        isOwner(
-                                                member,
-                                                stored,
-                                                candidates(stored),
-                                                isBalanced,
-                                                shares))
+                        .filter(stored -> isOwner(member, stored, candidates(stored), shares))
                         .toList(),
                 read.nextOffset());
     }
 
     private static boolean isOwner(
-            GroupMember member,
-            StoredMessage stored,
-            List<Cohort> candidates,
-            boolean isBalanced,
-            List<Share> shares) {
+            GroupMember member, StoredMessage stored, List<Cohort> candidates, List<Share> shares) {
         if (candidates.isEmpty()) {
             return true;
         }
-        Cohort owner =
-                isBalanced ? ownerOf(stored.queue(), candidates, shares) : candidates.getFirst();
+        Cohort owner = ownerOf(stored.queue(), candidates, shares);
         return owner.subscriptions.equals(member.subscriptions());
     }
 

@@ -3,7 +3,6 @@ package io.mainstay.rocketmq.broker;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.BrokerException.Reason;
 import io.mainstay.rocketmq.api.RocketMqNames;
@@ -38,12 +37,9 @@ public final class HeldMessageDecisions {
 
     /// Commits a half message. Repeating a recent commit succeeds.
     ///
-    /// @return false if the message is rolled back or unknown. Until an upgrade from 0.3.0 is
-    ///     finalized, that cannot be told from a repeated commit, and the result is true
+    /// @return false if the message is rolled back or unknown
     public CompletableFuture<Boolean> commit(long id, String uniqueKey) {
-        boolean hasReceipts = broker.supports(FormatLevel.V0_4);
-        return decide(id, held -> broker.held.commit(held, Hold.tokenOf(uniqueKey)))
-                .thenApply(isDone -> isDone || !hasReceipts);
+        return decide(id, held -> broker.held.commit(held, Hold.tokenOf(uniqueKey)));
     }
 
     /// @param isFromCheck whether the decision may be the response to a check

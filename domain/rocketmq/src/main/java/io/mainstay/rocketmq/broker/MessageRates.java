@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /// Counts sends and deliveries for RocketMQ's admin tools. Thread-safe.
 public final class MessageRates {
@@ -81,7 +80,7 @@ public final class MessageRates {
                     FieldCodec.of(Statistic.class),
                     FieldCodec.LONG);
 
-    /// Counts [Measure#MESSAGES], also at nodes of release 0.3.0.
+    /// Counts [Measure#MESSAGES].
     static final RpcMethod<Flow, Long> COUNT =
             new RpcMethod<>(
                     RpcMethod.Numbers.ROCKETMQ_RATE,
@@ -93,7 +92,6 @@ public final class MessageRates {
     private final Clock clock;
     private final long startNanos;
     private final MemoryPool memory;
-    private final BooleanSupplier hasAllMeasures;
     private final Map<Statistic, Window> windows = new ConcurrentHashMap<>();
 
     /// By flows without a group and a topic.
@@ -139,10 +137,8 @@ public final class MessageRates {
         }
     }
 
-    /// @param hasAllMeasures whether all nodes serve [#STATISTIC]
-    MessageRates(PeerRpc rpc, Clock clock, MemoryPool memory, BooleanSupplier hasAllMeasures) {
+    MessageRates(PeerRpc rpc, Clock clock, MemoryPool memory) {
         this.memory = memory;
-        this.hasAllMeasures = hasAllMeasures;
         this.rpc = rpc;
         this.clock = clock;
         startNanos = clock.nanoTime();
@@ -217,14 +213,12 @@ public final class MessageRates {
         };
     }
 
-    /// Returns the sum of all reachable nodes. Below format level 6, only [Measure#MESSAGES] includes the other nodes.
+    /// Returns the sum of all reachable nodes.
     public CompletableFuture<Long> count(Flow flow, Measure measure) {
         if (measure == Measure.MESSAGES) {
             return sum(COUNT, flow);
         }
-        return hasAllMeasures.getAsBoolean()
-                ? sum(STATISTIC, new Statistic(flow, measure))
-                : CompletableFuture.completedFuture(countLocally(flow, measure));
+        return sum(STATISTIC, new Statistic(flow, measure));
     }
 
     private <Q> CompletableFuture<Long> sum(RpcMethod<Q, Long> method, Q request) {

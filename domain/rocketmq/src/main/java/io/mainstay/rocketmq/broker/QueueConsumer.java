@@ -1,6 +1,5 @@
 package io.mainstay.rocketmq.broker;
 
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.rocketmq.api.ClientChannel;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.RocketMqNames;
@@ -238,9 +237,7 @@ public final class QueueConsumer {
     }
 
     boolean ownsLock(TopicView topic, int queue) {
-        return member == null
-                || !broker.supports(FormatLevel.V0_4)
-                || view.ownsLock(member, nameOf(topic), queue, broker.clock.wallMs());
+        return member == null || view.ownsLock(member, nameOf(topic), queue, broker.clock.wallMs());
     }
 
     /// Releases locks after the group's earlier commits, so that the next holder continues where this one stopped.

@@ -74,12 +74,7 @@ public final class RocketMqDomain implements Domain {
 
     @Override
     public void start(RaftGroups groups) {
-        broker =
-                new Broker(
-                        context.services(),
-                        context.platform(),
-                        context.settings(),
-                        () -> context.placement().placement().level());
+        broker = new Broker(context.services(), context.platform(), context.settings());
         context.services().register(Broker.class, broker);
         SubscriptionConflicts.addCheck(
                 context.services().get(HealthChecks.class),

@@ -123,7 +123,6 @@ class GroupViewTest {
                         view.shareOf(
                                 member,
                                 false,
-                                seed % 4 < 2,
                                 new PullResult(PullResult.Status.FOUND, read, to, 0, 60),
                                 new Position(0, -1, positions, Map.of()));
                 assertThat(share.messages())
