@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Takes one registry from release 0.3.0 through its spreading, a backup and the loss of three of four nodes.
+/// Takes one registry from the latest release through a rolling upgrade, a backup and the loss of three of four nodes.
 @Timeout(900)
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RegistryShardLifecycleTest {

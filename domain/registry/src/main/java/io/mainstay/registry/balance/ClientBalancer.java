@@ -14,11 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
-import java.util.function.IntUnaryOperator;
-import java.util.function.Supplier;
 
 /// Spreads streaming clients over the nodes. Each node reports its load to one coordinator, which
 /// responds with that node's [ClientMoves]. Reports expire, so a new coordinator needs no state.
@@ -32,29 +31,12 @@ public final class ClientBalancer {
     /// A node takes part once it has been fit for this many rounds in a row.
     private static final int WARM_UP_ROUNDS = 3;
 
-    private static final RpcMethod<ClientLoad, ClientMoves> REPORT =
-            new RpcMethod<>(
-                    RpcMethod.Numbers.REGISTRY_CLIENT_LOAD,
-                    INTERVAL.toMillis(),
-                    FieldCodec.of(ClientLoad.class),
-                    FieldCodec.of(ClientMoves.class));
-
     private static final RpcMethod<WeightedLoad, ClientMoves> REPORT_WEIGHT =
             new RpcMethod<>(
                     RpcMethod.Numbers.REGISTRY_CLIENT_WEIGHT,
                     INTERVAL.toMillis(),
                     FieldCodec.of(WeightedLoad.class),
                     FieldCodec.of(ClientMoves.class));
-
-    /// How a node takes part.
-    public enum Mode {
-        /// Below format level 6, where all clients weigh the same.
-        BY_COUNT,
-        BY_WEIGHT,
-
-        /// Redirects all its clients, and takes none. From format level 6.
-        HAND_OVER
-    }
 
     @Encoded
     @Since(FormatLevel.V0_4)
@@ -65,7 +47,7 @@ public final class ClientBalancer {
     private final Clock clock;
     private final PeerRpc rpc;
     private final IntSupplier coordinator;
-    private final Supplier<Mode> mode;
+    private final BooleanSupplier handsOver;
     private final IntFunction<Optional<ClientLoad>> ownLoad;
 
     /// By raft id. Guarded by this.
@@ -74,34 +56,25 @@ public final class ClientBalancer {
     private long fitRounds;
 
     /// @param coordinator returns a raft id, or -1
+    /// @param handsOver whether this node redirects all its clients, and takes none
     /// @param ownLoad describes this node with that many clients; empty while it is not fit to take part
     public ClientBalancer(
             Clock clock,
             PeerRpc rpc,
             IntSupplier coordinator,
-            Supplier<Mode> mode,
+            BooleanSupplier handsOver,
             IntFunction<Optional<ClientLoad>> ownLoad) {
         this.clock = clock;
         this.rpc = rpc;
-        this.mode = mode;
+        this.handsOver = handsOver;
         this.coordinator = coordinator;
         this.ownLoad = ownLoad;
-        rpc.serve(
-                REPORT,
-                (node, load, done) ->
-                        done.accept(
-                                onReport(
-                                        node,
-                                        new WeightedLoad(load, false),
-                                        ClientMoves.MAX_COUNT)));
-        rpc.serve(
-                REPORT_WEIGHT,
-                (node, load, done) -> done.accept(onReport(node, load, Integer.MAX_VALUE)));
+        rpc.serve(REPORT_WEIGHT, (node, load, done) -> done.accept(onReport(node, load)));
     }
 
     /// Returns the weight of a client, given the number of its instances and subscriptions.
-    public IntUnaryOperator weightOf() {
-        return mode.get() == Mode.BY_COUNT ? _ -> 1 : size -> Math.max(1, size);
+    public static int weightOf(int size) {
+        return Math.max(1, size);
     }
 
     /// Returns the raft id of this node.
@@ -121,26 +94,21 @@ public final class ClientBalancer {
                     response ->
                             response.filter(moves -> moves.count() > 0)
                                     .ifPresent(moves -> redirect.accept(load, moves));
-            Mode current = mode.get();
-            if (current == Mode.BY_COUNT) {
-                rpc.call(coordinator.getAsInt(), REPORT, load, done);
-            } else {
-                rpc.call(
-                        coordinator.getAsInt(),
-                        REPORT_WEIGHT,
-                        new WeightedLoad(load, current == Mode.HAND_OVER),
-                        done);
-            }
+            rpc.call(
+                    coordinator.getAsInt(),
+                    REPORT_WEIGHT,
+                    new WeightedLoad(load, handsOver.getAsBoolean()),
+                    done);
         }
     }
 
-    private synchronized ClientMoves onReport(int node, WeightedLoad own, int maxCount) {
+    private synchronized ClientMoves onReport(int node, WeightedLoad own) {
         long now = clock.nanoTime();
         reports.compute(node, (_, _) -> own.handsOver() ? null : new Report(own.load(), now));
         reports.values().removeIf(report -> now - report.arrivedNanos() > REPORT_TTL_NANOS);
         List<ClientLoad> all = reports.values().stream().map(Report::load).toList();
         return own.handsOver()
                 ? ClientMoves.handOver(own.load(), all)
-                : ClientMoves.plan(own.load(), all, maxCount);
+                : ClientMoves.plan(own.load(), all);
     }
 }

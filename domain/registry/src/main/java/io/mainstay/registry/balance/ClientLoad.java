@@ -6,6 +6,6 @@ import io.mainstay.common.codec.Encoded;
 ///
 /// @param node its raft id
 /// @param address the `host:port` of its streaming listener
-/// @param clients their number, or from format level 6 the sum of their [weights][ClientBalancer#weightOf]
+/// @param clients the sum of their [weights][ClientBalancer#weightOf]
 @Encoded
 public record ClientLoad(int node, String address, int clients) {}

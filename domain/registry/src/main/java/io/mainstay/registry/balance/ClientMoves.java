@@ -20,15 +20,14 @@ public record ClientMoves(int count, List<ClientLoad> targets) {
     private static final int DAMPING = 4;
 
     /// @param all the loads of all nodes, including `source`
-    static ClientMoves plan(ClientLoad source, List<ClientLoad> all, int maxCount) {
+    static ClientMoves plan(ClientLoad source, List<ClientLoad> all) {
         double mean = all.stream().mapToInt(ClientLoad::clients).average().orElse(0);
         double limit = Math.min(mean, source.clients() - Math.max(MIN_TOLERANCE, mean / 10));
         List<ClientLoad> targets = lightestBelow(limit, all);
         if (source.clients() <= mean || targets.isEmpty()) {
             return new ClientMoves(0, List.of());
         }
-        return new ClientMoves(
-                (int) Math.min(maxCount, Math.ceil((source.clients() - mean) / DAMPING)), targets);
+        return new ClientMoves((int) Math.ceil((source.clients() - mean) / DAMPING), targets);
     }
 
     /// Moves all clients of `source` to the other nodes.

@@ -41,7 +41,7 @@ public record HeartbeatBatch(
     /// @param address its source address, as in [io.mainstay.registry.api.ClientOrigin]
     /// @param session the session id of a streaming client, or empty
     /// @param isRegistration whether the instance has only registered at the sender, and has sent no
-    ///     heartbeat yet; always false below format level 6
+    ///     heartbeat yet
     public record Heartbeat(
             InstanceKey key, long ageMs, String address, String session, boolean isRegistration) {
 

@@ -48,7 +48,6 @@ public final class HeartbeatBatcher {
     private final AtomicInteger queuedSessionEnds = new AtomicInteger();
     private final TreeMap<Integer, PeerQueue> queues = new TreeMap<>();
     private List<HostLiveness> hosts = List.of();
-    private boolean marksRegistrations;
 
     /// The queued entries and the in-flight batch for one node.
     private static final class PeerQueue {
@@ -156,7 +155,7 @@ public final class HeartbeatBatcher {
                             Math.max(0, (now - last) / NANOS),
                             origin.address(),
                             origin.holder().session(),
-                            marksRegistrations && slot.heartbeats() == 0);
+                            slot.heartbeats() == 0);
             heartbeats.add(heartbeat);
             queue.inFlightSlots.add(slot);
             stringSizes.add(heartbeat.key(), heartbeat.address(), heartbeat.session());
@@ -183,11 +182,6 @@ public final class HeartbeatBatcher {
                         hosts(now));
         queue.stalledMs = 0;
         return batch;
-    }
-
-    /// Sets whether the next batches may use [Heartbeat#isRegistration].
-    public void setMarksRegistrations(boolean marks) {
-        marksRegistrations = marks;
     }
 
     /// Sets the host liveness data for the next batches.

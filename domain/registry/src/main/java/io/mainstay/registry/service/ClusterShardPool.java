@@ -5,7 +5,6 @@ import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.DomainContext;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.NodePool;
@@ -44,9 +43,7 @@ record ClusterShardPool(DomainContext context, int maxUnshardedNodes)
                                         groups.acceptsReplicas().getOrDefault(member.node(), false))
                         .toList();
         int wanted = groups.requestedShards().getOrDefault(POOL, 0);
-        if (members.size() > maxUnshardedNodes
-                && hosts.size() >= DataGroups.DEFAULT_FACTOR
-                && context.placement().placement().level() >= FormatLevel.V0_4) {
+        if (members.size() > maxUnshardedNodes && hosts.size() >= DataGroups.DEFAULT_FACTOR) {
             long nodes = hosts.stream().filter(member -> member.roles().isIn(POOL)).count();
             wanted =
                     Math.max(

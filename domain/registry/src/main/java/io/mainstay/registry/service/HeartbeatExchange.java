@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -58,7 +57,6 @@ final class HeartbeatExchange {
     private final ToIntFunction<ServiceName> groupOf;
     private final Supplier<Map<Integer, Integer>> currentLeaders;
     private final Supplier<Set<Integer>> voters;
-    private final BooleanSupplier marksRegistrations;
     private final LeaseTable table;
     private final PeerHeartbeatTracker peers;
     private final SessionEndListener sessionEndListener;
@@ -87,7 +85,6 @@ final class HeartbeatExchange {
 
     /// @param currentLeaders returns the leader by raft group; -1 if there is none
     /// @param voters returns the nodes that can lead one of those groups
-    /// @param marksRegistrations returns whether the format level allows [Heartbeat#isRegistration]
     /// @param ticker runs tasks on the ticker thread before the next decision
     HeartbeatExchange(
             Clock clock,
@@ -95,7 +92,6 @@ final class HeartbeatExchange {
             ToIntFunction<ServiceName> groupOf,
             Supplier<Map<Integer, Integer>> currentLeaders,
             Supplier<Set<Integer>> voters,
-            BooleanSupplier marksRegistrations,
             LeaseTable table,
             PeerHeartbeatTracker peers,
             SessionEndListener sessionEndListener,
@@ -105,7 +101,6 @@ final class HeartbeatExchange {
         this.groupOf = groupOf;
         this.currentLeaders = currentLeaders;
         this.voters = voters;
-        this.marksRegistrations = marksRegistrations;
         this.table = table;
         this.peers = peers;
         this.sessionEndListener = sessionEndListener;
@@ -172,7 +167,6 @@ final class HeartbeatExchange {
         }
         lastSentAt = now;
         refreshLeaders();
-        batcher.setMarksRegistrations(marksRegistrations.getAsBoolean());
         batcher.setHosts(
                 hosts.size() > MAX_HOSTS
                         ? List.of()

@@ -3,7 +3,6 @@ package io.mainstay.registry.service;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -61,19 +60,14 @@ final class InstanceRegistrar {
             InstanceRegistration registration,
             ClientOrigin origin,
             Consumer<Result<Long>> done) {
-        InstanceKey key = registration.key();
-        RegistryCommand.RegisterIf command =
-                new RegistryCommand.RegisterIf(condition, registration);
         if (condition instanceof WriteCondition.Always) {
             register(registration, origin, done);
-        } else if (proposer.acceptsFormatLevel(FormatLevel.V0_4)) {
-            register(command, registration, origin, done);
-        } else if (command.check(views.instance(key).orElse(null))
-                instanceof Result<Long> rejection) {
-            // Until the upgrade is finalized, only the local view can decide.
-            done.accept(rejection);
         } else {
-            register(registration, origin, done);
+            register(
+                    new RegistryCommand.RegisterIf(condition, registration),
+                    registration,
+                    origin,
+                    done);
         }
     }
 

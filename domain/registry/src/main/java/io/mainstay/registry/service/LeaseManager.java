@@ -35,7 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -95,12 +94,9 @@ final class LeaseManager {
 
     /// Starts the heartbeat exchange with the other nodes.
     ///
-    /// @param leaders see [HeartbeatExchange], also for the later parameters
+    /// @param leaders see [HeartbeatExchange], also for `voters`
     void start(
-            PeerRpc rpc,
-            Supplier<Map<Integer, Integer>> leaders,
-            Supplier<Set<Integer>> voters,
-            BooleanSupplier marksRegistrations) {
+            PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders, Supplier<Set<Integer>> voters) {
         logAggregator.setNodeNameResolver(rpc.transport()::displayName);
         exchange =
                 new HeartbeatExchange(
@@ -109,7 +105,6 @@ final class LeaseManager {
                         groupOf,
                         leaders,
                         voters,
-                        marksRegistrations,
                         table,
                         decider.peers(),
                         this::onSessionEnded,

@@ -2,7 +2,6 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -33,14 +32,7 @@ record RegistryCatalogBackend(
     @Override
     public void awaitCurrent(
             ReadScope scope, Duration maxAge, Consumer<Result<Result.Empty>> done) {
-        if (registry.acceptsFormatLevel(FormatLevel.V0_4)) {
-            barrier.await(scope, maxAge, done);
-        } else {
-            done.accept(
-                    new Result.Rejected<>(
-                            Result.Kind.UNAVAILABLE,
-                            "Consul's API needs format level 6: upgrade all nodes, and run 'mainstay cluster finalize'"));
-        }
+        barrier.await(scope, maxAge, done);
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.domain.RecoveryCheck;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RetiredMachine;
@@ -160,7 +159,7 @@ public final class RegistryDomain implements Domain {
                                         registryGroups
                                                 .leaders()
                                                 .getOrDefault(RegistryService.PROTECTION_GROUP, -1),
-                                () -> balancingMode(groups.nodeId()),
+                                () -> handsOverClients(groups.nodeId()),
                                 clients -> clientLoad(groups.nodeId(), clients)));
         context.services().register(ServiceRegistry.class, registry);
         context.services().register(RegistryService.class, registry);
@@ -182,23 +181,19 @@ public final class RegistryDomain implements Domain {
     }
 
     /// Clients belong on the nodes with the role `services`, if there are any.
-    private ClientBalancer.Mode balancingMode(int self) {
+    private boolean handsOverClients(int self) {
         ClusterMembers members =
                 context.services()
                         .find(ClusterManager.class)
                         .map(ClusterManager::members)
                         .orElse(ClusterMembers.NONE);
-        if (context.placement().placement().level() < FormatLevel.V0_4
-                || !(members.byNode().get(self) instanceof ClusterMember own)) {
-            return ClientBalancer.Mode.BY_COUNT;
+        if (!(members.byNode().get(self) instanceof ClusterMember own)) {
+            return false;
         }
         Predicate<ClusterMember> hasRole =
                 member -> member.roles().isIn(NodePool.shared(NodeRole.SERVICES));
         return own.isDrained()
-                        || (!hasRole.test(own)
-                                && members.byNode().values().stream().anyMatch(hasRole))
-                ? ClientBalancer.Mode.HAND_OVER
-                : ClientBalancer.Mode.BY_WEIGHT;
+                || (!hasRole.test(own) && members.byNode().values().stream().anyMatch(hasRole));
     }
 
     /// Returns this node's load, unless it should neither take nor redirect clients.
@@ -209,9 +204,7 @@ public final class RegistryDomain implements Domain {
                         .map(cluster -> cluster.members().byNode().get(self))
                         .orElse(null);
         if (member == null
-                || (member.isDrained() && balancingMode(self) == ClientBalancer.Mode.BY_COUNT)
                 || !context.settings().isOn(REBALANCE_KEY)
-                || context.placement().placement().level() < FormatLevel.V0_3
                 || !registryGroups.isCurrent()) {
             return Optional.empty();
         }

@@ -2,7 +2,6 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -51,18 +50,12 @@ final class RegistryProposer {
         writers = Map.copyOf(created);
     }
 
-    boolean acceptsFormatLevel(int level) {
-        return groups.all().stream().allMatch(group -> group.acceptsFormatLevel(level));
-    }
-
     void retainOverridesBy(OverrideRetention newRetention) {
         retention = newRetention;
     }
 
     int retentionMs(InstanceKey key, boolean isEvicted) {
-        int retentionMs =
-                views.instance(key).map(found -> retention.retentionMs(found, isEvicted)).orElse(0);
-        return retentionMs > 0 && acceptsFormatLevel(FormatLevel.V0_4) ? retentionMs : 0;
+        return views.instance(key).map(found -> retention.retentionMs(found, isEvicted)).orElse(0);
     }
 
     /// Only Nacos instances retain overrides, and their clients send no timestamps.
@@ -72,7 +65,7 @@ final class RegistryProposer {
         if (retentionMs > 0) {
             return new RegistryCommand.RemoveRetaining(key, Long.MAX_VALUE, retentionMs);
         }
-        return stampMs > 0 && acceptsFormatLevel(FormatLevel.V0_4)
+        return stampMs > 0
                 ? new RegistryCommand.CancelAsOf(
                         key, holder, stampMs, leavesTombstone ? TOMBSTONE_RETENTION_MS : 0)
                 : new RegistryCommand.Cancel(key);
@@ -80,8 +73,7 @@ final class RegistryProposer {
 
     /// Does not check for overrides, because one may be committed ahead of the eviction.
     RegistryCommand eviction(InstanceKey key, long registration) {
-        if (views.instance(key).filter(RegistryProposer::isDrained).isPresent()
-                && acceptsFormatLevel(FormatLevel.V0_4)) {
+        if (views.instance(key).filter(RegistryProposer::isDrained).isPresent()) {
             return new RegistryCommand.EvictDrained(key, registration, TOMBSTONE_RETENTION_MS);
         }
         int retentionMs = retentionMs(key, true);

@@ -6,7 +6,6 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
@@ -252,8 +251,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
         incomplete.start();
-        leaseManager.start(
-                rpc, routing::leaders, routing::voters, () -> acceptsFormatLevel(FormatLevel.V0_4));
+        leaseManager.start(rpc, routing::leaders, routing::voters);
         leaseRpc =
                 new LeaseRpcService(platform.clock(), table, leaseManager, rpc, routing::leaderOf);
         groups.all().forEach(group -> group.addListener(leadershipListener(group.id())));
@@ -320,10 +318,6 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         registrar.registerIf(condition, registration, origin, done);
     }
 
-    public boolean acceptsFormatLevel(int level) {
-        return proposer.acceptsFormatLevel(level);
-    }
-
     @Override
     public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         cancelAsOf(key, "", 0, done);
@@ -348,13 +342,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     @Override
     public void override(
             InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done) {
-        proposer.submit(
-                null,
-                key,
-                acceptsFormatLevel(FormatLevel.V0_4)
-                        ? new RegistryCommand.OverrideStatus(key, status)
-                        : new RegistryCommand.Override(key, status),
-                done);
+        proposer.submit(null, key, new RegistryCommand.OverrideStatus(key, status), done);
     }
 
     @Override
@@ -366,13 +354,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     @Override
     public void restoreStatus(
             InstanceKey key, ServiceInstanceStatus fallback, Consumer<Result<Long>> done) {
-        proposer.submit(
-                null,
-                key,
-                acceptsFormatLevel(FormatLevel.V0_4)
-                        ? new RegistryCommand.RestoreStatus(key, fallback)
-                        : new ClearOverride(key, fallback),
-                done);
+        proposer.submit(null, key, new RegistryCommand.RestoreStatus(key, fallback), done);
     }
 
     @Override
@@ -443,15 +425,11 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// Like [#amend], and keeps the owner's status.
     public void setOverrides(
             RegisteredInstance seen, InstanceOverrides overrides, Consumer<Result<Long>> done) {
-        if (acceptsFormatLevel(FormatLevel.V0_4)) {
-            submitOverrides(
-                    seen.key(),
-                    overrides,
-                    new RegistryCommand.SetOverrides(seen.key(), revisionOf(seen), overrides),
-                    done);
-        } else {
-            amend(seen, seen.declared(), overrides, done);
-        }
+        submitOverrides(
+                seen.key(),
+                overrides,
+                new RegistryCommand.SetOverrides(seen.key(), revisionOf(seen), overrides),
+                done);
     }
 
     /// See [RegistryCommand.RetainOverrides].
@@ -460,10 +438,6 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             InstanceOverrides overrides,
             int retentionMs,
             Consumer<Result<Long>> done) {
-        if (!acceptsFormatLevel(FormatLevel.V0_4)) {
-            done.accept(NOT_FOUND);
-            return;
-        }
         var command = new RegistryCommand.RetainOverrides(key, overrides, retentionMs);
         admission.admitRetained(
                 key,

@@ -569,7 +569,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
 
     @java.lang.Override
     public int writtenVersion() {
-        return RegistrySnapshotCodec.versionOf(header(), store.services);
+        return RegistrySnapshotCodec.versionOf(header());
     }
 
     @java.lang.Override

@@ -43,35 +43,21 @@ final class RegistrySnapshotCodec {
 
     private RegistrySnapshotCodec() {}
 
-    /// Returns the oldest version that can hold the state.
-    static int versionOf(Header header, SortedMap<ServiceName, RegisteredService> services) {
-        if (header.ownership() != null) {
-            return VERSION;
-        }
-        if (!header.retained().isEmpty()) {
-            return RETAINED_VERSION;
-        }
-        return header.settings().byService().isEmpty()
-                        && services.values().stream()
-                                .flatMap(service -> service.instances().stream())
-                                .noneMatch(instance -> instance.lease().isPersistent())
-                ? FIRST_VERSION
-                : SETTINGS_VERSION;
+    /// Returns the version to write. Version 4 needs a slot ownership, which a group has only after
+    /// it has taken part in a slot move.
+    static int versionOf(Header header) {
+        return header.ownership() == null ? RETAINED_VERSION : VERSION;
     }
 
     static void write(
             Header header, SortedMap<ServiceName, RegisteredService> services, SnapshotSink sink) {
         RegistryFieldWriter out = new RegistryFieldWriter(CHUNK_BYTES + 4096);
         out.flag(header.protectionEnabled());
-        if (versionOf(header, services) > FIRST_VERSION) {
-            header.settings().write(out);
-        }
-        if (!header.retained().isEmpty() || header.ownership() != null) {
-            out.count(header.retained().size());
-            for (RetainedOverrideTable.Row row : header.retained()) {
-                RetainedOverrideTable.Row.CODEC.write(out, row);
-                sink.writeIfFull(out);
-            }
+        header.settings().write(out);
+        out.count(header.retained().size());
+        for (RetainedOverrideTable.Row row : header.retained()) {
+            RetainedOverrideTable.Row.CODEC.write(out, row);
+            sink.writeIfFull(out);
         }
         if (header.ownership() != null) {
             SlotOwnership.CODEC.write(out, header.ownership());

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.IntFunction;
 
 /// Runs the balancers of a cluster in virtual time. A redirected client arrives one round later.
 class ClientBalancerTest {
@@ -29,7 +28,7 @@ class ClientBalancerTest {
     private InProcessNodes link;
     private int[] clients;
     private int coordinator = 1;
-    private IntFunction<ClientBalancer.Mode> modes = _ -> ClientBalancer.Mode.BY_COUNT;
+    private int drained = -1;
 
     private void start(int size) {
         link = new InProcessNodes(clock, size);
@@ -41,7 +40,7 @@ class ClientBalancerTest {
                             clock,
                             new PeerRpc(link.link(node + 1)),
                             () -> coordinator,
-                            () -> modes.apply(node),
+                            () -> node == drained,
                             count ->
                                     unfit.contains(node)
                                             ? Optional.empty()
@@ -92,7 +91,7 @@ class ClientBalancerTest {
     @Test
     void drainedNodeHandsOverAllClientsEvenToFullerNodes() {
         start(3);
-        modes = node -> node == 0 ? ClientBalancer.Mode.HAND_OVER : ClientBalancer.Mode.BY_WEIGHT;
+        drained = 0;
         clients = new int[] {3, 500, 97};
         run(60);
         assertThat(clients[0]).isZero();
@@ -103,7 +102,7 @@ class ClientBalancerTest {
     void clientThatWouldOverloadItsTargetStays() {
         ClientLoad source = new ClientLoad(1, "", 1_000);
         ClientLoad target = new ClientLoad(2, "", 200);
-        ClientMoves moves = ClientMoves.plan(source, List.of(source, target), Integer.MAX_VALUE);
+        ClientMoves moves = ClientMoves.plan(source, List.of(source, target));
         assertThat(moves.targetsFor(400, source)).containsExactly(target);
         assertThat(moves.targetsFor(401, source)).isEmpty();
     }

@@ -449,13 +449,4 @@ class LeaseClusterTest {
         cluster.run(1_000);
         assertThat(cluster.slotAt(3, client).heartbeats()).isOne();
     }
-
-    @Test
-    void registrationIsForwardedAsAHeartbeatBelowLevel6() {
-        cluster.marksRegistrations = false;
-        Client client = cluster.register(SimulatedLeaseCluster.serviceIn(0, 0), "manual", LONG, 2);
-        client.isDead = true;
-        cluster.run(1_000);
-        assertThat(cluster.slotAt(1, client).heartbeats()).isOne();
-    }
 }

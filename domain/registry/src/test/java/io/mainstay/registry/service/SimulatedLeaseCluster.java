@@ -50,8 +50,6 @@ final class SimulatedLeaseCluster {
 
     final Set<Integer> voters = new HashSet<>(Set.of(1, 2, 3, 4, 5));
 
-    boolean marksRegistrations = true;
-
     private final Map<Integer, Integer> leaders = new HashMap<>();
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final Set<Integer> dead = new HashSet<>();
@@ -120,7 +118,7 @@ final class SimulatedLeaseCluster {
                                 log.add(evict);
                                 done.accept(new Result.Applied<>(0L));
                             });
-            leases.start(rpc, () -> Map.copyOf(leaders), () -> voters, () -> marksRegistrations);
+            leases.start(rpc, () -> Map.copyOf(leaders), () -> voters);
             leaseRpc =
                     new LeaseRpcService(
                             nodeClock,

@@ -53,12 +53,10 @@ class PersistentStateTest {
     @Test
     void persistentInstanceHasNoLeaseAndSurvivesAPendingEviction() {
         apply(new RegistryCommand.Register(LEASED));
-        assertThat(machine.writtenVersion()).isEqualTo(1);
         apply(new RegistryCommand.Register(PERSISTENT));
         assertThat(apply(new RegistryCommand.Evict(KEY, 1))).isInstanceOf(Result.Rejected.class);
         assertThat(leases.find(KEY)).isNull();
         assertThat(leases.persistent()).containsExactly(KEY);
-        assertThat(machine.writtenVersion()).isEqualTo(2);
         assertThat(RegistryCommand.CODEC.levelOf(new RegistryCommand.Register(PERSISTENT)))
                 .isEqualTo(FormatLevel.V0_3);
         apply(new RegistryCommand.Cancel(KEY));
@@ -126,7 +124,6 @@ class PersistentStateTest {
 
         apply(new RegistryCommand.RemoveRetaining(KEY, offset, 100));
         assertThat(machine.heapBytes()).isPositive();
-        assertThat(machine.writtenVersion()).isEqualTo(3);
         offset += 99;
         apply(new RegistryCommand.ExpireOverrides());
         assertThat(machine.heapBytes()).isZero();

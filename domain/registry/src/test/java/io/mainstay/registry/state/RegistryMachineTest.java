@@ -142,7 +142,7 @@ class RegistryMachineTest {
                 byte[] snapshot = snapshot(machine);
                 assertThat(snapshot(replica)).isEqualTo(snapshot);
                 replica = new RegistryMachine(_ -> {});
-                replica.restore(1, ByteBuffer.wrap(snapshot));
+                replica.restore(machine.writtenVersion(), ByteBuffer.wrap(snapshot));
                 assertThat(replica.digest()).isEqualTo(machine.digest());
             }
         }
@@ -233,7 +233,7 @@ class RegistryMachineTest {
         assertThat(weighed.ownerWeight()).isEqualTo(own);
 
         RegistryMachine restored = new RegistryMachine(_ -> {});
-        restored.restore(1, ByteBuffer.wrap(snapshot(machine)));
+        restored.restore(machine.writtenVersion(), ByteBuffer.wrap(snapshot(machine)));
         assertThat(restored.digest()).isEqualTo(machine.digest());
 
         machine.apply(8, 80, new OverrideWeight(key, ServiceRegistry.OWNER_WEIGHT));
@@ -252,7 +252,7 @@ class RegistryMachineTest {
                 new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE)));
         RegistryViews after = new RegistryViews(180_000);
         RegistryMachine restored = new RegistryMachine(after);
-        restored.restore(1, ByteBuffer.wrap(snapshot(machine)));
+        restored.restore(machine.writtenVersion(), ByteBuffer.wrap(snapshot(machine)));
         restored.publish(5);
         assertThat(after.view("default").recent()).hasSize(1);
         assertThat(after.instance(key)).isPresent();

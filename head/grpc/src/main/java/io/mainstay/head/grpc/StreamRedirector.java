@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntUnaryOperator;
 
 /// Chooses the streams that are redirected to other nodes. A client that stays is asked again after
 /// a growing backoff, because it may be unable to reach them. Confined to the head's ticker thread.
@@ -55,20 +54,19 @@ final class StreamRedirector {
                                             !(attempts.get(stream) instanceof Attempt last)
                                                     || now - last.atNanos() >= HANDOVER_NANOS)
                             .mapToInt(RegistryStream::size)
-                            .map(balancer.weightOf())
+                            .map(ClientBalancer::weightOf)
                             .sum();
             balancer.report(load, (own, moves) -> pendingMoves.set(() -> redirect(own, moves)));
         }
     }
 
     private void redirect(ClientLoad own, ClientMoves moves) {
-        IntUnaryOperator weightOf = balancer.weightOf();
         long now = clock.nanoTime();
         int remaining = moves.count();
         int redirected = 0;
         for (RegistryStream stream : streams) {
             Attempt last = attempts.get(stream);
-            int weight = weightOf.applyAsInt(stream.size());
+            int weight = ClientBalancer.weightOf(stream.size());
             List<ClientLoad> targets = moves.targetsFor(weight, own);
             if ((last == null || now - last.atNanos() >= last.backoffNanos())
                     && !targets.isEmpty()

@@ -94,7 +94,7 @@ final class GrpcFixture implements AutoCloseable {
                                 platform.clock(),
                                 new PeerRpc(RpcTransport.STANDALONE),
                                 () -> -1,
-                                () -> ClientBalancer.Mode.BY_WEIGHT,
+                                () -> false,
                                 _ -> Optional.empty()),
                         new AccessAuthenticator(access, false),
                         platform,

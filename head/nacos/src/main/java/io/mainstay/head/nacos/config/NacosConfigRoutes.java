@@ -7,8 +7,6 @@ import io.mainstay.configuration.api.NacosDefaultIdStore;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.web.FeatureEventLoops;
-import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.registry.service.RegistryService;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
@@ -29,11 +27,7 @@ public final class NacosConfigRoutes {
         new NacosNamespaceHandler(
                         operations,
                         context.services().get(AccessControl.class),
-                        context.services().get(NacosDefaultIdStore.class),
-                        () ->
-                                context.services()
-                                        .get(RegistryService.class)
-                                        .acceptsFormatLevel(FormatLevel.V0_4))
+                        context.services().get(NacosDefaultIdStore.class))
                 .addTo(routes);
         routes.http(
                 HttpMethod.POST,

@@ -26,7 +26,6 @@ import tools.jackson.core.JsonGenerator;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -39,15 +38,10 @@ final class NacosNamespaceHandler {
 
     private final ConfigOperations operations;
     private final AccessControl access;
-    private final BooleanSupplier canSeparate;
     private final NacosDefaultIdStore defaultIds;
 
     NacosNamespaceHandler(
-            ConfigOperations operations,
-            AccessControl access,
-            NacosDefaultIdStore defaultIds,
-            BooleanSupplier canSeparate) {
-        this.canSeparate = canSeparate;
+            ConfigOperations operations, AccessControl access, NacosDefaultIdStore defaultIds) {
         this.defaultIds = defaultIds;
         this.operations = operations;
         this.access = access;
@@ -186,8 +180,7 @@ final class NacosNamespaceHandler {
                 reader -> {
                     boolean isConfirmed = call.fields().bool("confirm", false);
                     boolean hasTitle = reader.titles().containsKey(namespace);
-                    if (isAlias(id, reader)
-                            && (isConfirmed || (!hasTitle && canSeparate.getAsBoolean()))) {
+                    if (isAlias(id, reader) && (isConfirmed || !hasTitle)) {
                         separateDefault(call, isConfirmed);
                     } else if (!hasTitle && !id.equals(NacosCall.PUBLIC_NAMESPACE)) {
                         putTitle(call, namespace);
