@@ -15,7 +15,6 @@ import io.mainstay.gateway.state.GatewayMachine;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
@@ -126,10 +125,7 @@ public final class GatewayDomain implements Domain {
         context.services().register(SharedRateLimiter.class, limiter);
         context.services().get(ServiceRuntime.class).every(UsageReplicator.INTERVAL, limiter::tick);
         GatewayStatsService stats =
-                new GatewayStatsService(
-                        started::router,
-                        context.services().get(PeerRpc.class),
-                        () -> context.placement().placement().level() >= FormatLevel.V0_3);
+                new GatewayStatsService(started::router, context.services().get(PeerRpc.class));
         context.services().register(GatewayStats.class, stats);
         monitor = new GatewayMonitor(started, stats);
         monitor.registerCheck(context.services().get(HealthChecks.class));

@@ -52,7 +52,6 @@ public final class GatewayService implements Gateway {
     private record PendingChange(RouteChange done, CompletableFuture<Result<RouteChange>> future) {}
 
     private final GatewayMachine machine;
-    private final RaftGroup meta;
     private final CommandWriter<Result<RouteChange>> commands;
     private final StoreMemory memory;
     private volatile long heapBytes;
@@ -70,7 +69,6 @@ public final class GatewayService implements Gateway {
 
     private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
         this.machine = machine;
-        this.meta = meta;
         this.threads = threads;
         this.memory = meta.memory().store(StoreKind.ROUTES);
         this.commands = new CommandWriter<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES);
@@ -258,11 +256,6 @@ public final class GatewayService implements Gateway {
     }
 
     private void propose(GatewayCommand command, CompletableFuture<Result<RouteChange>> future) {
-        int level = FilterLevels.levelOf(command);
-        if (level > GatewayCommand.LEVEL && !meta.acceptsFormatLevel(level)) {
-            future.complete(FilterLevels.rejection(command));
-            return;
-        }
         ByteBuffer bytes = GatewayCommand.CODEC.encode(command);
         if (bytes.remaining() > GatewayLimits.MAX_CHANGE_BYTES) {
             future.complete(
@@ -273,7 +266,7 @@ public final class GatewayService implements Gateway {
             return;
         }
         commands.write(
-                new EncodedCommand(level, bytes, false),
+                new EncodedCommand(FilterLevels.levelOf(command), bytes, false),
                 result -> {
                     Result<RouteChange> outcome = Result.flatten(result);
                     if (outcome instanceof Result.Applied(RouteChange done)) {

@@ -19,9 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -44,15 +42,12 @@ final class GatewayStatsService implements GatewayStats {
 
     private final Supplier<Router> routers;
     private final PeerRpc rpc;
-    private final BooleanSupplier mayCallPeers;
     private volatile Function<CircuitBreakerFilter, BreakerState> breakers =
             _ -> BreakerState.CLOSED;
 
-    /// @param mayCallPeers whether the format level guarantees that all nodes serve stats
-    GatewayStatsService(Supplier<Router> routers, PeerRpc rpc, BooleanSupplier mayCallPeers) {
+    GatewayStatsService(Supplier<Router> routers, PeerRpc rpc) {
         this.routers = routers;
         this.rpc = rpc;
-        this.mayCallPeers = mayCallPeers;
         rpc.serve(PAGE, (_, after, done) -> done.accept(page(after)));
     }
 
@@ -77,10 +72,6 @@ final class GatewayStatsService implements GatewayStats {
 
     @Override
     public CompletableFuture<Report> ofCluster() {
-        Set<Integer> others = rpc.transport().others();
-        if (!mayCallPeers.getAsBoolean()) {
-            return CompletableFuture.completedFuture(report(List.of(), others.size()));
-        }
         return new PagedGather<>(
                         rpc,
                         PAGE,
@@ -89,7 +80,7 @@ final class GatewayStatsService implements GatewayStats {
                                 pages.getLast().size() == PAGE_SIZE
                                         ? pages.getLast().getLast().id
                                         : null)
-                .from(others)
+                .from(rpc.transport().others())
                 .thenApply(this::reportWith);
     }
 

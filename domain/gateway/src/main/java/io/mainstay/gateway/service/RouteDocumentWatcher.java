@@ -165,10 +165,6 @@ final class RouteDocumentWatcher implements AutoCloseable {
                     report(
                             "was rejected at revision %d: %s"
                                     .formatted(document.revision(), reason.code()));
-            case Result.Rejected(FilterLevels.UpgradePending _, var _) -> {
-                report("has filters that need 'mainstay cluster finalize'");
-                isDue.set(true);
-            }
             case Result.Rejected<RouteChange> _, Result.Unknown<RouteChange> _ -> isDue.set(true);
         }
     }
