@@ -53,8 +53,8 @@ final class SpringSettingsBinder {
                             + "|useframeworkretryfilter"
                             + "|discovery\\.locator\\.routeidprefix|redisratelimiter\\.\\w+header");
 
-    /// Implemented, but release 0.3.0 accepted any value. So an invalid one only gets a note.
-    private static final Pattern LENIENT_FLAGS =
+    /// Flags that keep their default if a placeholder leaves them empty.
+    private static final Pattern OPTIONAL_FLAGS =
             Pattern.compile(
                     "x?forwarded(requestheadersfilter)?\\.enabled|loadbalancer\\.use404"
                             + "|xforwarded(requestheadersfilter)?\\.(for|host|port|proto|prefix)(enabled|append)");
@@ -171,8 +171,8 @@ final class SpringSettingsBinder {
                         leaf.line(), leaf.key() + ": this setting takes a single value");
             }
             put(key, leaf);
-        } else if (LENIENT_FLAGS.matcher(name).matches()) {
-            bindLenientFlag(key, leaf);
+        } else if (OPTIONAL_FLAGS.matcher(name).matches()) {
+            bindOptionalFlag(key, leaf);
         } else if (LIMITER_HEADERS.matcher(name).matches()
                 && HeaderFields.isValidName(leaf.value())) {
             settings.put(key, leaf.value());
@@ -193,8 +193,8 @@ final class SpringSettingsBinder {
     }
 
     /// Stores the keys of the Web MVC gateway under the names of the WebFlux gateway.
-    private void bindLenientFlag(String key, PropertyNode leaf) {
-        if (leaf.value().matches("(?i)true|false|on|off|yes|no|[01]")) {
+    private void bindOptionalFlag(String key, PropertyNode leaf) {
+        if (!leaf.value().isBlank()) {
             settings.put(
                     key.replaceFirst("(?i)[-_]?request[-_]?headers[-_]?filter", ""),
                     String.valueOf(leaf.flag(false)));

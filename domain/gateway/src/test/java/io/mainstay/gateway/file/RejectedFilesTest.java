@@ -34,6 +34,7 @@ class RejectedFilesTest {
         for (String line :
                 List.of(
                         "spring.cloud.gateway.enabled: false",
+                        "spring.cloud.gateway.x-forwarded.port-enabled: maybe",
                         "spring.cloud.gateway.default-filter: RequireClient",
                         "spring.cloud.gateway.server.webflx: {default-filters: RequireClient}",
                         "spring.cloud.gateway.httpclient.proxy.host: proxy.test",

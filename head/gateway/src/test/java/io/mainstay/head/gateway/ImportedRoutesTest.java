@@ -269,7 +269,7 @@ class ImportedRoutesTest {
         };
         load(
                 file.formatted(
-                        "x-forwarded: {for-append: false, protoEnabled: false, prefix-enabled: false, port-enabled: maybe}"));
+                        "x-forwarded: {for-append: false, protoEnabled: false, prefix-enabled: false, port-enabled: '${UNSET:}'}"));
         assertThat(get("/api/x", hop)).isEqualTo("A /x");
         assertThat(a.heads().getLast().lines().filter(line -> line.contains("Forwarded")))
                 .containsExactlyInAnyOrder(
