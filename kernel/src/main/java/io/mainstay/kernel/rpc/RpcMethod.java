@@ -36,7 +36,7 @@ public record RpcMethod<Q, A>(
         return new RpcMethod<>(number, newTimeoutMs, requestCodec, responseCodec);
     }
 
-    /// The numbers of all methods. A number is never reused.
+    /// The numbers of all methods. A number is never reused; 60, 69 and 190 are retired.
     public static final class Numbers {
         public static final int REGISTRY_HEARTBEATS = 1;
         public static final int REGISTRY_LEASES = 2;
@@ -58,12 +58,10 @@ public record RpcMethod<Q, A>(
         public static final int SCHEDULED_LIST = 214;
         public static final int SCHEDULED_DELETE = 215;
 
-        public static final int LOG_GROUPS = 60;
         public static final int LOG_GROUP = 61;
         public static final int LOG_RESET = 62;
         public static final int LOG_END = 63;
         public static final int LOG_DELETE_GROUP = 68;
-        public static final int LOG_REPLICAS = 69;
 
         public static final int SERVICE_LOCATE = 70;
         public static final int SERVICE_CALL = 71;
@@ -112,7 +110,6 @@ public record RpcMethod<Q, A>(
         public static final int ROCKETMQ_OFFSETS_RESET = 187;
         public static final int ROCKETMQ_PULL_OFFSETS = 188;
 
-        public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int ELECT_PREFERRED_LEADER = 200;
         public static final int KEYSPACE_HEAP = 201;
