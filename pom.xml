@@ -75,6 +75,7 @@
     <module>server</module>
     <module>client/junit</module>
     <module>testkit</module>
+    <module>testkit/tools</module>
     <module>packaging</module>
     <module>demo/service</module>
     <module>it/fixtures/demo-service-older</module>
@@ -148,6 +149,7 @@
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <opentest4j.version>1.3.0</opentest4j.version>
     <!-- Pinned, because Mainstay uses an internal Kafka API. Verify each upgrade with the simulation. -->
     <gson.version>2.14.0</gson.version>
     <kafka.version>4.4.0</kafka.version>
@@ -359,6 +361,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-test-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <!-- gRPC and protobuf depend on different versions of this. -->
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>

@@ -35,6 +35,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-test-tools</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

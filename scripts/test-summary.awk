@@ -1,5 +1,6 @@
 # Summarizes Surefire's XML reports: the ten slowest classes, the skipped tests by reason, and the failures.
 # With -v lint=FILE it adds the checks that scripts/lint reported as skipped in that file.
+# With -v tools=FILE it adds that report of the missing tools, if anything was skipped.
 
 function attribute(name) {
     if (!match($0, " " name "=\"[^\"]*\"")) return ""
@@ -32,7 +33,7 @@ function on_skipped(reason) {
     seconds[suites] = time + 0
     if (attribute("errors") + attribute("failures") > 0) failed[++failures] = suite
     # Surefire records no reason when an assumption fails in @BeforeAll.
-    if (attribute("tests") == "0") on_skipped("the whole class; see the assumptions of its @BeforeAll")
+    if (attribute("tests") == "0") on_skipped("the whole class; see what its @BeforeAll requires")
 }
 
 /^ *<testcase / { test = attribute("name") }
@@ -65,6 +66,7 @@ END {
     print "\nSkipped because a tool or another precondition is missing:"
     for (i = 1; i <= skips; i++) print "  " skipped[i]
     if (skips == 0) print "  nothing"
+    while (skips > 0 && tools != "" && (getline line < tools) > 0) print line
     if (long_only > 0) print "\n" long_only " more tests run only with --long."
 
     if (failures > 0) print "\nFailed test classes:"

@@ -11,4 +11,7 @@
   </parent>
   <artifactId>mainstay-testkit</artifactId>
   <name>Mainstay: testkit</name>
+  <dependencies>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-test-tools</artifactId></dependency>
+  </dependencies>
 </project>

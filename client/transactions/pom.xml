@@ -23,6 +23,7 @@
     </dependency>
     <!-- Needed only by applications that use the outbox. -->
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-test-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +35,15 @@ public final class FakeClock {
                         home.resolve("java"),
                         """
                 #!/bin/sh
-                LD_PRELOAD=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1) || exit 1
+                LD_PRELOAD='%s'
                 export LD_PRELOAD FAKETIME_TIMESTAMP_FILE='%s' FAKETIME_CACHE_DURATION=1
                 export FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0
                 exec '%s' "$@"
                 """
-                                .formatted(home.resolve("offset"), java));
+                                .formatted(
+                                        TestTools.require("libfaketime"),
+                                        home.resolve("offset"),
+                                        java));
         return Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwx------"));
     }
 }

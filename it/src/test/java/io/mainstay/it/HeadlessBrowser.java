@@ -1,9 +1,8 @@
 package io.mainstay.it;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.tools.TestTools;
 
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
@@ -24,9 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Drives Debian's headless Chromium through its `chromedriver`.
 ///
@@ -47,19 +44,10 @@ public final class HeadlessBrowser implements AutoCloseable {
 
     /// @param languages the user's preferred languages, separated by commas
     static HeadlessBrowser open(String languages) {
-        Optional<Path> chromium = findExecutable("chromium");
-        Optional<Path> chromedriver = findExecutable("chromedriver");
-        if (chromium.isEmpty() || chromedriver.isEmpty()) {
-            String message =
-                    "the console was not tested in a browser: install the packages chromium and chromium-driver";
-            if ("true".equals(System.getenv("MAINSTAY_CI"))) {
-                Assertions.fail(message);
-            }
-            System.out.println("Skipped: " + message);
-            Assumptions.abort(message);
-        }
+        String chromium = TestTools.require("chromium");
+        String chromedriver = TestTools.require("chromedriver");
         ChromeOptions options = new ChromeOptions();
-        options.setBinary(chromium.orElseThrow().toString());
+        options.setBinary(chromium);
         options.addArguments(
                 "--headless=new",
                 "--accept-lang=" + languages,
@@ -75,17 +63,10 @@ public final class HeadlessBrowser implements AutoCloseable {
         options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "ALL"));
         ChromeDriverService service =
                 new ChromeDriverService.Builder()
-                        .usingDriverExecutable(chromedriver.orElseThrow().toFile())
+                        .usingDriverExecutable(new File(chromedriver))
                         .usingAnyFreePort()
                         .build();
         return new HeadlessBrowser(new ChromeDriver(service, options));
-    }
-
-    private static Optional<Path> findExecutable(String name) {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     public void navigate(String url) {

@@ -1,7 +1,6 @@
 package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.BuiltinExchangeType;
 import com.rabbitmq.client.Channel;
@@ -13,6 +12,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -257,9 +257,7 @@ class MonitoringTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nagiosChecksPass() throws Exception {
-        assumeTrue(
-                Files.isExecutable(Path.of("/usr/bin/check_rabbitmq_overview")),
-                "skipped: package nagios-plugins-rabbitmq");
+        Path checks = Path.of(TestTools.require("check_rabbitmq_server")).getParent();
         // The checks prepend "rabbit@" themselves.
         String name =
                 management("/api/nodes").replaceAll(".*?\"name\":\"rabbit@([^\"]+)\".*", "$1");
@@ -274,7 +272,7 @@ class MonitoringTest {
                         List.of("watermark", "--node", name),
                         List.of("server", "--node", name))) {
             List<String> line = new ArrayList<>();
-            line.add("/usr/bin/check_rabbitmq_" + check.getFirst());
+            line.add(checks + "/check_rabbitmq_" + check.getFirst());
             line.addAll(List.of("-H", "127.0.0.1", "--port", "" + node.managementPort()));
             line.addAll(check.subList(1, check.size()));
             Path out = directory.resolve("nagios.txt");

@@ -1,7 +1,8 @@
 package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,17 +20,14 @@ public record NodeJsProgram(Path directory) {
     ///
     /// @param sources the directory with `client.js`, `package.json` and `package-lock.json`
     public static NodeJsProgram install(Path sources, Path directory) throws Exception {
-        boolean npm = isNpmInstalled();
-        if (!npm && "true".equals(System.getenv("MAINSTAY_CI"))) {
-            throw new AssertionError("npm is missing; CI installs the packages nodejs and npm");
-        }
-        assumeTrue(npm, "skipped: npm is missing (packages nodejs and npm)");
+        TestTools.require("node");
+        String npm = TestTools.require("npm");
         for (String file : List.of("package.json", "package-lock.json", ".npmrc", "client.js")) {
             Files.copy(sources.resolve(file), directory.resolve(file));
         }
         Path log = directory.resolve("npm.log");
         NodeJsProgram installed = new NodeJsProgram(directory);
-        Process install = installed.start(log, List.of("npm", "ci"));
+        Process install = installed.start(log, List.of(npm, "ci"));
         assertThat(install.waitFor(INSTALL_MINUTES, TimeUnit.MINUTES)).as("npm ends").isTrue();
         assertThat(install.exitValue()).as(Files.readString(log)).isZero();
         return installed;
@@ -37,7 +35,7 @@ public record NodeJsProgram(Path directory) {
 
     /// @param log the file that receives the program's output
     public Process run(Path log, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("node"));
+        List<String> command = new ArrayList<>(List.of(TestTools.require("node")));
         command.addAll(List.of(arguments));
         return start(log, command);
     }
@@ -48,18 +46,5 @@ public record NodeJsProgram(Path directory) {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-    }
-
-    private static boolean isNpmInstalled() throws InterruptedException {
-        try {
-            return new ProcessBuilder("npm", "--version")
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException absent) {
-            return false;
-        }
     }
 }

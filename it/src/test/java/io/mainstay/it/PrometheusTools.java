@@ -1,12 +1,12 @@
 package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs the programs of Debian's package `prometheus` from the `PATH`.
+/// Runs Prometheus and `promtool`.
 public final class PrometheusTools {
 
     public static final Path ALERTS = Path.of("../ops/mainstay-alerts.yml").toAbsolutePath();
@@ -25,14 +25,8 @@ public final class PrometheusTools {
 
     private PrometheusTools() {}
 
-    /// Skips the test if the program is missing, except in CI.
-    public static Process start(ProcessBuilder program) throws IOException {
-        try {
-            return program.redirectErrorStream(true).start();
-        } catch (IOException missing) {
-            assumeTrue(System.getenv("MAINSTAY_CI") != null, "skipped: package prometheus");
-            throw missing;
-        }
+    private static Process start(ProcessBuilder program) throws IOException {
+        return program.redirectErrorStream(true).start();
     }
 
     /// Returns the output of `promtool`.
@@ -40,7 +34,9 @@ public final class PrometheusTools {
         Process process =
                 start(
                         new ProcessBuilder(
-                                Stream.concat(Stream.of("promtool"), Stream.of(arguments))
+                                Stream.concat(
+                                                Stream.of(TestTools.require("promtool")),
+                                                Stream.of(arguments))
                                         .toList()));
         try (var in = process.outputWriter()) {
             in.write(input);
@@ -78,7 +74,7 @@ public final class PrometheusTools {
         Process prometheus =
                 start(
                         new ProcessBuilder(
-                                        "prometheus",
+                                        TestTools.require("prometheus"),
                                         "--config.file=" + config,
                                         "--storage.tsdb.path=" + directory.resolve("tsdb"),
                                         "--web.listen-address=" + address)

@@ -3,6 +3,8 @@ package io.mainstay.packaging;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -38,15 +40,15 @@ final class BuiltPackages {
     }
 
     private static Path build() throws IOException {
-        RequiredTools.require(
+        TestTools.requireThat(
                 Files.exists(Path.of("../server/target/mainstay-server-" + version() + ".jar")),
-                "a built server, which 'mvn verify' has and 'mvn test' has not");
+                "needs a built server, which 'mvn verify' has and 'mvn test' has not");
         Path jdk = Path.of(System.getProperty("java.home"));
-        RequiredTools.require(
+        TestTools.requireThat(
                 Files.isDirectory(jdk.resolve("jmods"))
                         || ExternalCommandRunner.run(jdk.resolve("bin/jlink").toString(), "--help")
                                 .contains("image enabled"),
-                "a JDK whose jlink can make a runtime");
+                "needs a JDK whose jlink can make a runtime");
         Path to = Path.of("target/test-packages").toAbsolutePath();
         ExternalCommandRunner.run("rm", "-rf", to.toString());
         System.setProperty("mainstay.package.compression", "1");
@@ -55,13 +57,15 @@ final class BuiltPackages {
     }
 
     static Image unpackImage(Path to) throws IOException {
-        RequiredTools.requireRootAnd("umoci", "chroot");
+        TestTools.requireThat(InstalledDistribution.isRoot(), "needs root");
+        TestTools.requireAll("dash", "ldd");
+        String umoci = TestTools.require("umoci");
         Path layout = Files.createDirectories(to.resolve("layout"));
         ExternalCommandRunner.run(
                 "tar", "-xf", find(".*\\.oci\\.tar").toString(), "-C", layout.toString());
         Path bundle = to.resolve("bundle");
         ExternalCommandRunner.run(
-                "umoci", "unpack", "--image", layout + ":" + version(), bundle.toString());
+                umoci, "unpack", "--image", layout + ":" + version(), bundle.toString());
         JsonNode process =
                 new ObjectMapper().readTree(bundle.resolve("config.json").toFile()).get("process");
         return new Image(

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,7 +241,7 @@ class ChartTest {
                                 .write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
                     }
                 });
-        RequiredTools.require("helm");
+        TestTools.require("helm");
         api.start();
         try {
             assertThatThrownBy(
@@ -259,7 +260,7 @@ class ChartTest {
 
     @Test
     void valuesThatWouldBeIgnoredAreRejected() {
-        RequiredTools.require("helm");
+        TestTools.require("helm");
         Map.of(
                         "replicaCount=3",
                         "'replicaCount' not allowed|replicaCount is not allowed",

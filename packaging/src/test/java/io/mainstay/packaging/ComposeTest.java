@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,13 +32,12 @@ class ComposeTest {
 
     @Test
     void servicesFormACluster(@TempDir Path directory) throws IOException {
-        RequiredTools.require("docker-compose");
         String resolved =
                 ExternalCommandRunner.run(
                         "env",
                         "ADMIN_PASSWORD=" + PASSWORD,
                         "CLUSTER_SECRET=0123456789abcdef0123456789abcdef",
-                        "docker-compose",
+                        TestTools.require("docker-compose"),
                         "-f",
                         "compose.yaml",
                         "config");

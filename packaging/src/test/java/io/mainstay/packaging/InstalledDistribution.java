@@ -2,6 +2,7 @@ package io.mainstay.packaging;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.net.URI;
@@ -37,7 +38,12 @@ final class InstalledDistribution {
     /// root.
     static List<String> runAsPrefix(int user) {
         return isRoot()
-                ? List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--clear-groups", "--")
+                ? List.of(
+                        TestTools.require("setpriv"),
+                        "--reuid=" + user,
+                        "--regid=" + user,
+                        "--clear-groups",
+                        "--")
                 : List.of();
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.packaging;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,9 @@ final class MachineNetwork implements AutoCloseable {
     private final Map<String, String> addresses = new LinkedHashMap<>();
 
     MachineNetwork(Path directory) throws IOException {
-        RequiredTools.requireRootAnd("ip", "unshare", "nsenter", "curl", "kcat", "openssl");
+        TestTools.requireThat(InstalledDistribution.isRoot(), "needs root");
+        // The clients that tests run on these machines.
+        TestTools.requireAll("curl", "kcat", "openssl");
         this.directory = directory;
         bridge = new TestMachine("bridge", "", HOST_FILES, directory);
         bridge.configureNetwork("ip link add switch type bridge; ip link set switch up");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.packaging.InstalledDistribution.Node;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,11 +113,10 @@ class PackagesTest {
     /// The temporary directory may be mounted `noexec`.
     private static void assertLoadsCodecsFromTheInstallation(Node node, int kafkaPort, Path program)
             throws IOException {
-        RequiredTools.require("kcat");
         Path message = Files.writeString(workDirectory.resolve("message"), "x".repeat(5_000));
         for (String codec : List.of("snappy", "zstd", "lz4")) {
             ExternalCommandRunner.run(
-                    "kcat",
+                    TestTools.require("kcat"),
                     "-P",
                     "-b",
                     "127.0.0.1:" + kafkaPort,
@@ -135,7 +135,8 @@ class PackagesTest {
 
     @Test
     void theDebianPackageUpgradesAndKeepsDataAndConfiguration() throws IOException {
-        RequiredTools.requireRootAnd("dpkg", "useradd");
+        TestTools.requireThat(InstalledDistribution.isRoot(), "needs root");
+        TestTools.requireAll("dpkg", "useradd");
         Path root = emptySystem();
         Path old = earlierPackage();
         dpkg(root, "--install", old.toString());
@@ -198,7 +199,9 @@ class PackagesTest {
         Path program = Files.createDirectories(workDirectory.resolve("earlier/lib")).getParent();
         Files.writeString(program.resolve("lib/only-in-0.1.0.jar"), "");
         Path file = workDirectory.resolve("earlier.deb");
-        String architecture = ExternalCommandRunner.run("dpkg", "--print-architecture").strip();
+        String architecture =
+                ExternalCommandRunner.run(TestTools.require("dpkg"), "--print-architecture")
+                        .strip();
         new DebianPackageWriter(
                         CHECKOUT.resolve("packaging/src/main/debian"), "0.1.0", architecture)
                 .write(program, List.of(CHECKOUT.resolve("LICENSE")), file);
@@ -209,7 +212,7 @@ class PackagesTest {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                "dpkg",
+                                TestTools.require("dpkg"),
                                 "--root=" + root,
                                 "--force-depends",
                                 "--force-script-chrootless"));
@@ -228,6 +231,7 @@ class PackagesTest {
 
     @Test
     void imageRunsWithoutHostFiles() throws IOException {
+        TestTools.requireAll("mount", "chroot");
         Path root = BuiltPackages.unpackImage(workDirectory).root();
         assertThat(root.resolve("opt/mainstay/THIRD-PARTY-NOTICES")).isNotEmptyFile();
         createDevices(root);
@@ -235,7 +239,7 @@ class PackagesTest {
         InstalledDistribution mainstay =
                 new InstalledDistribution(
                         List.of(
-                                "unshare",
+                                TestTools.require("unshare"),
                                 "--mount",
                                 "sh",
                                 "-c",

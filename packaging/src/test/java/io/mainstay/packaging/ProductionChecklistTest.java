@@ -3,6 +3,8 @@ package io.mainstay.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,15 @@ class ProductionChecklistTest {
 
     @Test
     void checklistYieldsASecuredMonitoredCluster(@TempDir Path directory) throws IOException {
-        RequiredTools.requireRootAnd("dpkg", "prometheus", "promtool", "systemd-analyze");
+        TestTools.requireAll(
+                "dpkg",
+                "useradd",
+                "prometheus.service",
+                "promtool",
+                "setpriv",
+                "setsid",
+                "systemctl",
+                "systemd-analyze");
         try (MachineNetwork network = new MachineNetwork(directory)) {
             TestMachine ops = machine(network, "ops");
             List<TestMachine> nodes =

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -59,11 +60,10 @@ record RenderedChart(String text, List<HasMetadata> resources) {
     }
 
     static RenderedChart of(String release, String... options) throws IOException {
-        RequiredTools.require("helm");
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                "helm",
+                                TestTools.require("helm"),
                                 "template",
                                 release,
                                 CHART.toString(),

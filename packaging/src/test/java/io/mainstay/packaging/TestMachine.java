@@ -1,6 +1,7 @@
 package io.mainstay.packaging;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,13 +40,14 @@ final class TestMachine implements AutoCloseable {
     private final ProcessHandle init;
 
     TestMachine(String name, String address, Path files, Path directory) throws IOException {
+        TestTools.requireAll("hostname", "ip", "mount", "nsenter", "chroot");
         this.address = address;
         Path mountPoint = Files.createTempDirectory(directory, name + "-");
         root = mountPoint.resolve("root");
         log = Path.of(mountPoint + ".log");
         holder =
                 new ProcessBuilder(
-                                "unshare",
+                                TestTools.require("unshare"),
                                 "--net",
                                 "--mount",
                                 "--uts",
@@ -83,7 +85,8 @@ final class TestMachine implements AutoCloseable {
 
     /// Runs a script in the machine's network, with the build machine's files and tools.
     void configureNetwork(String script) throws IOException {
-        ExternalCommandRunner.run("nsenter", "-t", "" + pid(), "--net", "sh", "-ec", script);
+        ExternalCommandRunner.run(
+                TestTools.require("nsenter"), "-t", "" + pid(), "--net", "sh", "-ec", script);
     }
 
     void mount(Path source, String path) throws IOException {
@@ -103,7 +106,7 @@ final class TestMachine implements AutoCloseable {
                         "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                         "timeout",
                         "180",
-                        "chroot",
+                        TestTools.require("chroot"),
                         root.toString(),
                         "/bin/sh",
                         "-ec",
@@ -138,7 +141,10 @@ final class TestMachine implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of(enter("env", "-i")));
         line.addAll(environment);
         line.addAll(
-                List.of("/usr/sbin/chroot", "--userspec=" + user + ":" + user, root.toString()));
+                List.of(
+                        TestTools.require("chroot"),
+                        "--userspec=" + user + ":" + user,
+                        root.toString()));
         line.addAll(command);
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
@@ -146,7 +152,13 @@ final class TestMachine implements AutoCloseable {
     private String[] enter(String... command) {
         return Stream.concat(
                         Stream.of(
-                                "nsenter", "-t", "" + pid(), "--net", "--mount", "--uts", "--pid"),
+                                TestTools.require("nsenter"),
+                                "-t",
+                                "" + pid(),
+                                "--net",
+                                "--mount",
+                                "--uts",
+                                "--pid"),
                         Stream.of(command))
                 .toArray(String[]::new);
     }

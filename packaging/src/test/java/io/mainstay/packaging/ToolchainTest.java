@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +70,11 @@ class ToolchainTest {
     private Path bin;
 
     private record Result(int exitCode, String output) {}
+
+    @BeforeAll
+    static void requireTools() {
+        TestTools.require("curl");
+    }
 
     @BeforeEach
     void prepareMachine() throws Exception {

@@ -1,5 +1,7 @@
 package io.mainstay.testkit;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +11,6 @@ import java.util.List;
 
 /// A real Consul server on loopback. Its node has the name that Mainstay gives to a local client's.
 public final class ConsulProcess implements AutoCloseable {
-    public static final String PROGRAM = "/opt/mainstay-consul/bin/consul";
 
     private final int port = ReservedPorts.reserve();
     private final int dnsPort = ReservedPorts.reserve();
@@ -28,7 +29,7 @@ public final class ConsulProcess implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                PROGRAM,
+                                TestTools.require("consul"),
                                 "agent",
                                 "-node=ip-127-0-0-1",
                                 "-bind=127.0.0.1",

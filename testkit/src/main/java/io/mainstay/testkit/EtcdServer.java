@@ -1,5 +1,7 @@
 package io.mainstay.testkit;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,8 +9,6 @@ import java.time.Duration;
 
 /// A single etcd member on loopback.
 public final class EtcdServer implements AutoCloseable {
-
-    public static final Path PROGRAM = Path.of("/usr/bin/etcd");
 
     private final int port = ReservedPorts.reserve();
     private final Process process;
@@ -18,7 +18,7 @@ public final class EtcdServer implements AutoCloseable {
         String peer = "http://127.0.0.1:" + ReservedPorts.reserve();
         process =
                 new ProcessBuilder(
-                                PROGRAM.toString(),
+                                TestTools.require("etcd"),
                                 "--data-dir=" + Files.createDirectories(home).resolve("data"),
                                 "--listen-client-urls=" + url(),
                                 "--advertise-client-urls=" + url(),

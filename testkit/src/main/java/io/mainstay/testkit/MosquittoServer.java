@@ -1,5 +1,7 @@
 package io.mainstay.testkit;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,15 +9,9 @@ import java.time.Duration;
 
 /// A Mosquitto process on loopback, without users or persistence.
 public final class MosquittoServer implements AutoCloseable {
-    private static final Path PROGRAM = Path.of("/usr/sbin/mosquitto");
 
     private final int port = ReservedPorts.reserve();
     private final Process process;
-
-    /// Whether tests should use Mosquitto and its clients. In CI they fail without them.
-    public static boolean isExpected() {
-        return Files.isExecutable(PROGRAM) || System.getenv("MAINSTAY_CI") != null;
-    }
 
     /// Starts the server, and waits until it accepts connections.
     ///
@@ -30,7 +26,7 @@ public final class MosquittoServer implements AutoCloseable {
                         + String.join("\n", settings)
                         + "\n");
         process =
-                new ProcessBuilder(PROGRAM.toString(), "-c", config.toString())
+                new ProcessBuilder(TestTools.require("mosquitto"), "-c", config.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(home.resolve("mosquitto.log").toFile())
                         .start();

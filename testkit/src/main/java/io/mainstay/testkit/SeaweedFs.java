@@ -1,5 +1,7 @@
 package io.mainstay.testkit;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,12 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/// A SeaweedFS process on loopback, as an S3 server with one bucket. The program is `weed` on the
-/// `PATH`, or the file in the system property `mainstay.weed`.
+/// A SeaweedFS process on loopback, as an S3 server with one bucket.
 public final class SeaweedFs implements AutoCloseable {
 
     public static final String SECRET_KEY = "test-secret-key";
@@ -27,18 +26,6 @@ public final class SeaweedFs implements AutoCloseable {
 
     /// The socket files that the server leaves behind.
     private final List<Path> sockets = new ArrayList<>();
-
-    /// Returns the program, if it is installed.
-    public static Optional<Path> program() {
-        Stream<Path> onPath =
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                        .map(directory -> Path.of(directory, "weed"));
-        return Stream.concat(
-                        Stream.ofNullable(System.getProperty("mainstay.weed")).map(Path::of),
-                        onPath)
-                .filter(Files::isExecutable)
-                .findFirst();
-    }
 
     /// Starts the server, and waits until it accepts objects.
     ///
@@ -55,12 +42,7 @@ public final class SeaweedFs implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                program()
-                                        .orElseThrow(
-                                                () ->
-                                                        new IOException(
-                                                                "SeaweedFS (weed) is not installed"))
-                                        .toString(),
+                                TestTools.require("weed"),
                                 "-logtostderr",
                                 "server",
                                 "-dir=.",

@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 /// Compares one node with one Consul server.
 @Command(
         name = "consul",
-        description = "Measure the Consul port, beside " + ConsulProcess.PROGRAM + ".",
+        description = "Measure the Consul port, beside /opt/mainstay-consul/bin/consul.",
         mixinStandardHelpOptions = true)
 public final class ConsulBench implements Callable<Integer> {
     @Option(names = "--java", required = true, hidden = true)

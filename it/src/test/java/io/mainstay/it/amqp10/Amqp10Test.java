@@ -1,12 +1,12 @@
 package io.mainstay.it.amqp10;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.platform.sim.Fuzzer;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -97,15 +97,11 @@ class Amqp10Test {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void pythonClientWorks(@TempDir Path directory) throws Exception {
-        Path packages = Path.of("/usr/lib/python3/dist-packages");
-        assumeTrue(
-                Files.exists(packages.resolve("proton")) && Files.exists(packages.resolve("pika")),
-                "skipped: Debian's python3-qpid-proton or python3-pika is missing");
         Path log = directory.resolve("python.log");
         Path script = Path.of(getClass().getResource("/amqp10/proton_client.py").toURI());
         Process python =
                 new ProcessBuilder(
-                                "/usr/bin/python3",
+                                TestTools.requirePython("proton", "pika"),
                                 script.toString(),
                                 Integer.toString(node.amqpPort()))
                         .redirectErrorStream(true)

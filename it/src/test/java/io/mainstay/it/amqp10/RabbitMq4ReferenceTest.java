@@ -20,10 +20,8 @@ class RabbitMq4ReferenceTest extends RabbitMqClientCases {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        String skipped = "skipped: no RabbitMQ 4 (RABBITMQ_PROGRAM)";
-        assumeTrue(ReferenceRabbitMq.isVersion4Available(), skipped);
         broker = ReferenceRabbitMq.startVersion4(directory);
-        assumeTrue(broker.majorVersion() >= 4, skipped);
+        assumeTrue(broker.majorVersion() >= 4, "RABBITMQ_PROGRAM is not RabbitMQ 4");
     }
 
     @AfterAll

@@ -1,7 +1,6 @@
 package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
@@ -15,6 +14,7 @@ import io.mainstay.it.PrometheusTools;
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -527,8 +527,7 @@ class ClusterMonitoringTest {
 
     @Test
     void nagiosChecksAnotherNodeThatHasNoClients() throws Exception {
-        String check = "/usr/bin/check_rabbitmq_server";
-        assumeTrue(Files.isExecutable(Path.of(check)), "skipped: package nagios-plugins-rabbitmq");
+        String check = TestTools.require("check_rabbitmq_server");
         Process process =
                 new ProcessBuilder(
                                 check,

@@ -8,6 +8,7 @@ import io.mainstay.testkit.AotStartCache;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.network.NamespaceNetwork;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,7 +35,10 @@ class ClusterUpTest {
     /// Runs the command while an outgoing connection has one of the cluster's ports.
     static final class BesideAConnection {
         public static void main(String[] arguments) throws Exception {
-            assertThat(new ProcessBuilder("ip", "link", "set", "lo", "up").start().waitFor())
+            assertThat(
+                            new ProcessBuilder(TestTools.require("ip"), "link", "set", "lo", "up")
+                                    .start()
+                                    .waitFor())
                     .isZero();
             InetAddress loopback = InetAddress.getLoopbackAddress();
             try (ServerSocket server = new ServerSocket(0, 1, loopback);

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 /// to them.
 final class PikaClient implements AutoCloseable {
 
-    private static final String PYTHON = "/usr/bin/python3";
-
     private final Process process;
 
     PikaClient(String queue, int publishAt, int consumeAt) throws Exception {
@@ -25,7 +23,7 @@ final class PikaClient implements AutoCloseable {
                                 .toURI());
         process =
                 new ProcessBuilder(
-                                PYTHON,
+                                TestTools.requirePython("pika"),
                                 script.toString(),
                                 Integer.toString(publishAt),
                                 Integer.toString(consumeAt),
@@ -34,22 +32,9 @@ final class PikaClient implements AutoCloseable {
                         .start();
     }
 
-    private static @Nullable Boolean installed;
-
     /// Returns whether pika is installed. CI requires it.
-    static synchronized boolean isInstalled() throws IOException, InterruptedException {
-        if (installed == null) {
-            installed = probeInstallation();
-        }
-        return installed;
-    }
-
-    private static boolean probeInstallation() throws IOException, InterruptedException {
-        boolean found = new ProcessBuilder(PYTHON, "-c", "import pika").start().waitFor() == 0;
-        if (!found && System.getenv("MAINSTAY_CI") != null) {
-            throw new IllegalStateException("Debian's python3-pika is missing");
-        }
-        return found;
+    static boolean isInstalled() {
+        return TestTools.areInstalled("python3", "python:pika");
     }
 
     /// Stops publishing and checks that all messages were delivered correctly.

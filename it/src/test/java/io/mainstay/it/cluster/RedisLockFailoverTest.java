@@ -3,7 +3,6 @@ package io.mainstay.it.cluster;
 import static io.mainstay.it.cluster.RedisProbe.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
@@ -80,10 +79,6 @@ class RedisLockFailoverTest {
 
     @Test
     void valkeyWithSentinelGrantsItTwice() throws Exception {
-        assumeTrue(
-                ValkeyServer.program("valkey-server").isPresent()
-                        || System.getenv("MAINSTAY_CI") != null,
-                "skipped: package valkey-server");
         String durable = "--appendonly yes --appendfsync always --repl-diskless-sync-delay 0";
         try (ValkeyServer primary = start("primary", durable);
                 ValkeyServer _ =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.testkit.network.TestHost;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,8 +48,10 @@ public final class SmallDisk implements AutoCloseable {
         assertThat(holder.inputReader(UTF_8).readLine()).isEqualTo("mounted");
     }
 
-    /// Whether this system lets a process mount a tmpfs for itself.
+    /// Whether this system lets a process mount a tmpfs for itself. Skips the test if a tool is
+    /// missing.
     public static boolean isPossible() throws InterruptedException {
+        TestTools.requireAll("unshare", "nsenter", "mount");
         try {
             return new ProcessBuilder("sh", "-c", UNSHARE + " mount -t tmpfs tmpfs /tmp")
                             .start()

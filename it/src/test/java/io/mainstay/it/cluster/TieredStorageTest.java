@@ -2,7 +2,6 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -63,7 +62,6 @@ class TieredStorageTest {
 
     @BeforeAll
     static void startStore(@TempDir Path home) throws Exception {
-        assumeTrue(SeaweedFs.program().isPresent(), "SeaweedFS (weed) is not installed");
         certificate = TestCertificate.create(home.resolve("tls"), "EC");
         server = new SeaweedFs(home, certificate);
     }

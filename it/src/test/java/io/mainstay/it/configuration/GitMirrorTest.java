@@ -12,7 +12,7 @@ import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -44,17 +44,12 @@ class GitMirrorTest {
     private static final String POLLING = "documents.git.poll-interval-ms=1000";
 
     @TempDir Path directory;
-    private GitServer git;
+    @AutoClose private GitServer git;
 
     @BeforeEach
     void createRepository() throws IOException {
         git = new GitServer(directory.resolve("repository"));
         git.commit("shop.yml", "a: 1");
-    }
-
-    @AfterEach
-    void stopServer() {
-        git.close();
     }
 
     private static TestHttp.Response get(EmbeddedNode node, String path, String... headers)

@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -28,6 +31,7 @@ public final class GitServer implements AutoCloseable {
     /// Where to redirect all requests; empty to serve them.
     volatile String redirect = "";
 
+    private final String program = TestTools.require("git");
     private final HttpServer server;
 
     public GitServer(Path directory) throws IOException {
@@ -78,8 +82,8 @@ public final class GitServer implements AutoCloseable {
     private ProcessBuilder command(String arguments) {
         ProcessBuilder command =
                 new ProcessBuilder(
-                        ("git -c user.name=ann -c user.email=ann@example.com " + arguments)
-                                .split(" "));
+                        program, "-c", "user.name=ann", "-c", "user.email=ann@example.com");
+        command.command().addAll(List.of(arguments.split(" ")));
         command.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         command.environment()
                 .putAll(

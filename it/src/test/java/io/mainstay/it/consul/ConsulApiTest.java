@@ -12,6 +12,7 @@ import io.mainstay.it.consul.ConsulClient.Reply;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -407,7 +408,9 @@ class ConsulApiTest {
 
     private static ConsulTool cli(String arguments) throws IOException {
         return ConsulTool.start(
-                directory, consul.port(), (ConsulTool.CONSUL + " " + arguments).split(" ", -1));
+                directory,
+                consul.port(),
+                (TestTools.require("consul") + " " + arguments).split(" ", -1));
     }
 
     @Test
@@ -432,11 +435,10 @@ class ConsulApiTest {
 
     @Test
     void pythonClientWorks() throws Exception {
-        ConsulTool.assumeInstalled("/usr/lib/python3/dist-packages/consul");
         ConsulTool.start(
                         directory,
                         consul.port(),
-                        "/usr/bin/python3",
+                        TestTools.requirePython("consul"),
                         "-c",
                         """
         import consul

@@ -10,6 +10,7 @@ import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +101,7 @@ class ConsulFrameworksTest {
                         ConsulTool.start(
                                 directory,
                                 consul.port(),
-                                ConsulTool.PROMETHEUS,
+                                TestTools.require("prometheus-consul"),
                                 "--config.file=prometheus.yml",
                                 "--storage.tsdb.path=tsdb",
                                 "--web.listen-address=127.0.0.1:" + port)) {
@@ -122,7 +123,7 @@ class ConsulFrameworksTest {
                         ConsulTool.start(
                                 directory,
                                 consul.port(),
-                                ConsulTool.TRAEFIK,
+                                TestTools.require("traefik"),
                                 "--global.checknewversion=false",
                                 "--global.sendanonymoususage=false",
                                 "--entrypoints.web.address=127.0.0.1:" + port,

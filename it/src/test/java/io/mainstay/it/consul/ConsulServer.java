@@ -10,7 +10,6 @@ public final class ConsulServer implements AutoCloseable {
     private final ConsulProcess process;
 
     public ConsulServer(Path directory) throws IOException {
-        ConsulTool.assumeInstalled(ConsulProcess.PROGRAM);
         process = new ConsulProcess(directory, false);
     }
 

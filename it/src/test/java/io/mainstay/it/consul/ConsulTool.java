@@ -1,9 +1,6 @@
 package io.mainstay.it.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.mainstay.testkit.ConsulProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,21 +8,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A program that `.ci/run` installs. A test that lacks it is skipped, except in CI.
+/// A running client of the Consul API or of DNS, with its output in a file.
 record ConsulTool(Process process, Path log) implements AutoCloseable {
-    static final String CONSUL = ConsulProcess.PROGRAM;
-    static final String PROMETHEUS = "/opt/mainstay-consul-prometheus/bin/prometheus";
-    static final String TRAEFIK = "/opt/mainstay-consul/bin/traefik";
-
-    static void assumeInstalled(String path) {
-        assumeTrue(
-                Files.exists(Path.of(path)) || System.getenv("MAINSTAY_CI") != null,
-                "skipped: " + path);
-    }
 
     /// @param port of the Consul API that the program calls
     static ConsulTool start(Path directory, int port, String... command) throws IOException {
-        assumeInstalled(command[0]);
         Path log = Files.createTempFile(directory, "tool", ".log");
         ProcessBuilder builder =
                 new ProcessBuilder(command)

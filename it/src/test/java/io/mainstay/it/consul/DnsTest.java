@@ -6,6 +6,7 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +62,11 @@ class DnsTest {
         return ConsulTool.start(
                         directory,
                         0,
-                        ("/usr/bin/dig @127.0.0.1 +time=60 -p " + port + " " + arguments)
+                        (TestTools.require("dig")
+                                        + " @127.0.0.1 +time=60 -p "
+                                        + port
+                                        + " "
+                                        + arguments)
                                 .split(" "))
                 .awaitSuccess();
     }

@@ -12,6 +12,7 @@ import io.etcd.jetcd.Client;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,7 +91,7 @@ class EtcdAccessTest {
                 .isEqualTo("OK");
         assertThat(
                         EtcdPrograms.run(
-                                "/usr/bin/curl",
+                                TestTools.require("curl"),
                                 "-sS",
                                 "--noproxy",
                                 "*",

@@ -20,6 +20,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -298,7 +299,6 @@ class EtcdClientsTest {
 
     @Test
     void pythonClient() throws Exception {
-        EtcdPrograms.require(Path.of("/usr/lib/python3/dist-packages/etcd3"));
         String script =
                 """
                 import etcd3, sys
@@ -315,7 +315,12 @@ class EtcdClientsTest {
                 assert c.status().leader.client_urls and not list(c.list_alarms())
                 print('passed', c.get('py/a')[0].decode())
                 """;
-        assertThat(EtcdPrograms.run("/usr/bin/python3", "-c", script, "" + node.port("etcd")))
+        assertThat(
+                        EtcdPrograms.run(
+                                TestTools.requirePython("etcd3"),
+                                "-c",
+                                script,
+                                "" + node.port("etcd")))
                 .contains("passed 2");
     }
 

@@ -40,7 +40,6 @@ class EtcdDifferentialTest {
 
     @BeforeAll
     static void start() throws Exception {
-        EtcdPrograms.require(EtcdServer.PROGRAM);
         etcd = new EtcdServer(directory.resolve("etcd"));
         node = EmbeddedNode.start(directory.resolve("node"), EtcdJsonClient.ENABLED);
         ours = EtcdJsonClient.of(node);

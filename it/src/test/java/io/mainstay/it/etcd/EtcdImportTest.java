@@ -41,7 +41,6 @@ class EtcdImportTest {
 
     @Test
     void keysKeepTheirRevisionsAndLeases() throws Exception {
-        EtcdPrograms.require(EtcdServer.PROGRAM);
         try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
                 TestNode node = EmbeddedNode.start(directory, EtcdJsonClient.ENABLED)) {
             EtcdJsonClient source = EtcdJsonClient.at(etcd.url());
@@ -119,7 +118,6 @@ class EtcdImportTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void sourceWithUsersNeedsALogin() throws Exception {
-        EtcdPrograms.require(EtcdServer.PROGRAM);
         try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
                 TestNode node = EmbeddedNode.start(directory)) {
             for (String command : List.of("put a b", "user add root:secret", "auth enable")) {

@@ -6,6 +6,7 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -18,13 +19,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Patroni fails a real PostgreSQL over, with its leader key in a node.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PatroniTest {
 
-    private static final Path PATRONI = Path.of("/usr/bin/patroni");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String CONFIGURATION =
             """
@@ -50,13 +49,13 @@ class PatroniTest {
 
     @TempDir Path directory;
     private Path programs;
+    private String psql;
 
     @Test
     void replicaIsPromotedWhenThePrimarysLeaseExpires() throws Exception {
-        EtcdPrograms.require(PATRONI);
-        try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
-            programs = versions.findFirst().orElseThrow().resolve("bin");
-        }
+        TestTools.requireAll("patroni", "python:etcd", "postgres");
+        programs = Path.of(TestTools.require("initdb")).getParent();
+        psql = TestTools.require("psql");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         try (var node = EmbeddedNode.start(directory.resolve("node"), EtcdJsonClient.ENABLED);
                 var first = new PatroniMember("first", node)) {
@@ -94,11 +93,16 @@ class PatroniTest {
                                     port,
                                     programs,
                                     directory));
-            List<String> command = new ArrayList<>(List.of(PATRONI.toString(), file.toString()));
+            List<String> command =
+                    new ArrayList<>(List.of(TestTools.require("patroni"), file.toString()));
             if (System.getProperty("user.name").equals("root")) {
                 command.addAll(
                         0,
-                        List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
+                        List.of(
+                                TestTools.require("setpriv"),
+                                "--reuid=nobody",
+                                "--regid=nogroup",
+                                "--clear-groups"));
             }
             process =
                     new ProcessBuilder(command)
@@ -119,7 +123,7 @@ class PatroniTest {
                         TIMEOUT,
                         () ->
                                 EtcdPrograms.run(
-                                                programs.resolve("psql").toString(),
+                                                psql,
                                                 "-XAtc",
                                                 sql,
                                                 "postgresql://postgres@127.0.0.1:" + port)

@@ -1,7 +1,5 @@
 package io.mainstay.it.mqtt;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.mainstay.testkit.MosquittoServer;
 
 import org.junit.jupiter.api.AutoClose;
@@ -17,7 +15,6 @@ class MosquittoReferenceTest extends MqttCases {
 
     @BeforeAll
     static void start(@TempDir Path home) throws IOException {
-        assumeTrue(MosquittoServer.isExpected(), "mosquitto is not installed");
         server = new MosquittoServer(home);
     }
 

@@ -6,7 +6,6 @@ import static io.mainstay.testkit.RawMqttClient.PUBREC;
 import static io.mainstay.testkit.RawMqttClient.PUBREL;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,6 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
 import io.mainstay.testkit.MosquittoServer;
 import io.mainstay.testkit.RawMqttClient;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -346,7 +346,7 @@ abstract class MqttCases {
     @ParameterizedTest
     @ValueSource(strings = {"mqttv31", "mqttv311", "mqttv50"})
     void mosquittoBridgeWorks(String version, @TempDir Path home) throws Exception {
-        assumeTrue(MosquittoServer.isExpected(), "mosquitto is not installed");
+        TestTools.require("mosquitto");
         String state = "$SYS/broker/connection/" + version + "/state";
         String topic = "bridge/" + version;
         var monitor = subscribed(4, state, 0);
@@ -426,17 +426,20 @@ abstract class MqttCases {
     @ParameterizedTest
     @ValueSource(strings = {"31", "311", "5"})
     void mosquittoToolsWork(String version) throws Exception {
-        assumeTrue(MosquittoServer.isExpected(), "mosquitto-clients is not installed");
+        String publisher = TestTools.require("mosquitto_pub");
+        String subscriber = TestTools.require("mosquitto_sub");
         String common =
                 " -h 127.0.0.1 -p %d -V %s -q 2 -t tools/%s".formatted(port(), version, version);
-        String subscribe = "mosquitto_sub -W 60 -c -i tools" + version + common;
-        run(subscribe + " -E");
-        run("mosquitto_pub -m hello" + common);
-        assertThat(run(subscribe + " -C 1")).isEqualTo("hello\n");
+        String session = "-W 60 -c -i tools" + version + common;
+        run(subscriber, session + " -E");
+        run(publisher, "-m hello" + common);
+        assertThat(run(subscriber, session + " -C 1")).isEqualTo("hello\n");
     }
 
-    private static String run(String command) throws Exception {
-        Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
+    private static String run(String program, String arguments) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(program).redirectErrorStream(true);
+        builder.command().addAll(List.of(arguments.split(" ")));
+        Process process = builder.start();
         try {
             int code = process.waitFor();
             String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -1,7 +1,6 @@
 package io.mainstay.it.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
@@ -86,10 +85,6 @@ class RedisAdminTest {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeTrue(
-                ValkeyServer.program("valkey-server").isPresent()
-                        || System.getenv("MAINSTAY_CI") != null,
-                "skipped: package valkey-server");
         valkey = new ValkeyServer(home.resolve("valkey"));
         node = EmbeddedNode.start(home.resolve("node"));
     }

@@ -1,13 +1,12 @@
 package io.mainstay.it.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.NodeJsProgram;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.ValkeyServer;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,15 +102,12 @@ class RedisFrameworksTest {
 
     @Test
     void celeryRunsTasks() throws Exception {
-        assumeTrue(
-                Files.exists(Path.of("/usr/lib/python3/dist-packages/celery")),
-                "skipped: Celery is missing (packages python3-celery and python3-redis)");
         Path script = Path.of(getClass().getResource("/redis/celery_tasks.py").toURI());
 
         assertThat(
                         resultsOf(
                                 program(
-                                                "/usr/bin/python3",
+                                                TestTools.requirePython("celery", "redis"),
                                                 script.toString(),
                                                 port(),
                                                 "" + node.sentinelPort())
@@ -121,9 +117,6 @@ class RedisFrameworksTest {
 
     @Test
     void redisCliLoadsAndInspectsKeys() throws Exception {
-        assumeTrue(
-                ValkeyServer.program("redis-cli").isPresent(),
-                "skipped: redis-cli is missing (package redis-tools)");
         Path commands =
                 Files.write(
                         directory.resolve("commands"),
@@ -140,11 +133,7 @@ class RedisFrameworksTest {
 
     private ProcessBuilder cli(String arguments) {
         return program(
-                (ValkeyServer.program("redis-cli").orElseThrow()
-                                + " -n 7 -p "
-                                + port()
-                                + " "
-                                + arguments)
+                (TestTools.require("redis-cli") + " -n 7 -p " + port() + " " + arguments)
                         .split(" "));
     }
 }

@@ -2,7 +2,6 @@ package io.mainstay.it.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScanIterator;
@@ -11,7 +10,7 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ValkeyServer;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -31,7 +30,6 @@ import redis.clients.jedis.JedisCluster;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -206,9 +204,7 @@ class RedisShardClientsTest {
 
     @Test
     void valkeyCliFollowsRedirectionsAndChecksTheCluster() throws Exception {
-        assumeTrue(
-                ValkeyServer.program("valkey-cli").isPresent(), "skipped: package valkey-server");
-        String cli = ValkeyServer.program("valkey-cli").orElseThrow().toString();
+        String cli = TestTools.require("valkey-cli");
         assertThat(run(cli, "-p", "" + port(), "SET", "foo", "1"))
                 .startsWith("MOVED 12182 127.0.0.1:");
         assertThat(run(cli, "-c", "-p", "" + port(), "INCR", "foo")).isEqualTo("1");
@@ -262,9 +258,6 @@ class RedisShardClientsTest {
 
     @Test
     void redisPyPipelinesAndScans() throws Exception {
-        assumeTrue(
-                Files.exists(Path.of("/usr/lib/python3/dist-packages/redis")),
-                "skipped: package python3-redis");
         String script =
                 """
                 import redis, sys
@@ -275,7 +268,8 @@ class RedisShardClientsTest {
                     pipeline.incr(key)
                 print(sum(pipeline.execute()), len(client.get_primaries()) > 1)
                 """;
-        assertThat(run("/usr/bin/python3", "-c", script, "" + port())).isEqualTo("20100 True");
+        assertThat(run(TestTools.requirePython("redis"), "-c", script, "" + port()))
+                .isEqualTo("20100 True");
     }
 
     private String run(String... command) throws IOException {

@@ -1,7 +1,6 @@
 package io.mainstay.it.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.ValkeyServer;
@@ -33,10 +32,6 @@ class ScriptDifferentialTest {
 
     @BeforeAll
     static void start(@TempDir Path home) throws IOException {
-        assumeTrue(
-                ValkeyServer.program("valkey-server").isPresent()
-                        || System.getenv("MAINSTAY_CI") != null,
-                "skipped: package valkey-server");
         valkey = new ValkeyServer(home.resolve("valkey"));
         node = EmbeddedNode.start(home.resolve("node"));
         describe = resource("describe.lua");

@@ -1,7 +1,6 @@
 package io.mainstay.it.stomp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.HeadlessBrowser;
@@ -12,6 +11,7 @@ import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,6 @@ abstract class StompCases {
     private static final int RELAY_PORT = ReservedPorts.reserve();
     static final String RELAY_ORIGIN = "http://127.0.0.1:" + RELAY_PORT;
     static final Duration DEADLINE = Duration.ofMinutes(1);
-    private static final String PYTHON = "/usr/bin/python3";
 
     private final List<RawStompClient> clients = new ArrayList<>();
 
@@ -233,14 +232,13 @@ abstract class StompCases {
 
     @Test
     void pythonClientWorksInEveryVersion(@TempDir Path directory) throws Exception {
-        assumeTrue(
-                System.getenv("MAINSTAY_CI") != null
-                        || Files.exists(Path.of("/usr/lib/python3/dist-packages/stomp")),
-                "skipped: Debian's python3-stomp is missing");
         Path log = directory.resolve("python.log");
         Path script = Path.of(StompCases.class.getResource("/stomp/client.py").toURI());
         Process python =
-                new ProcessBuilder(PYTHON, script.toString(), Integer.toString(port()))
+                new ProcessBuilder(
+                                TestTools.requirePython("stomp"),
+                                script.toString(),
+                                Integer.toString(port()))
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();

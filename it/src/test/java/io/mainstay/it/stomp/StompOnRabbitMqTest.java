@@ -1,7 +1,5 @@
 package io.mainstay.it.stomp;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq.Plugin;
 
@@ -20,7 +18,6 @@ class StompOnRabbitMqTest extends StompCases {
 
     @BeforeAll
     static void start(@TempDir Path home) throws IOException {
-        assumeTrue(ReferenceRabbitMq.isVersion4Available(), "skipped: RabbitMQ is missing");
         rabbit = ReferenceRabbitMq.startVersion4(home, Plugin.STOMP, Plugin.WEB_STOMP);
     }
 

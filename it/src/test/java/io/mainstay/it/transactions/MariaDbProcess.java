@@ -2,8 +2,7 @@ package io.mainstay.it.transactions;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
-
-import org.junit.jupiter.api.Assumptions;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -17,8 +16,6 @@ import java.util.List;
 /// Runs the system's MariaDB with its own directory and port, and without access control.
 final class MariaDbProcess implements SeataShop.Database {
 
-    private static final Path PROGRAM = Path.of("/usr/sbin/mariadbd");
-
     private final Process server;
     private final int port;
 
@@ -29,9 +26,7 @@ final class MariaDbProcess implements SeataShop.Database {
 
     /// Starts the server. If MariaDB is not installed, skips the test, except in CI.
     static MariaDbProcess start(Path directory) throws IOException {
-        Assumptions.assumeTrue(
-                Files.exists(PROGRAM) || System.getenv("MAINSTAY_CI") != null,
-                "there is no " + PROGRAM);
+        String program = TestTools.require("mariadbd");
         Files.createDirectories(directory.resolve("data"));
         for (Path each : List.of(directory.getParent(), directory, directory.resolve("data"))) {
             Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -42,7 +37,7 @@ final class MariaDbProcess implements SeataShop.Database {
             // MariaDB does not run as root.
             command.addAll(
                     List.of(
-                            "setpriv",
+                            TestTools.require("setpriv"),
                             "--reuid",
                             "nobody",
                             "--regid",
@@ -51,7 +46,7 @@ final class MariaDbProcess implements SeataShop.Database {
         }
         command.addAll(
                 List.of(
-                        PROGRAM.toString(),
+                        program,
                         "--no-defaults",
                         "--datadir=" + directory.resolve("data"),
                         "--port=" + port,

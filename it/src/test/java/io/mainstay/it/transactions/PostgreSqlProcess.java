@@ -2,8 +2,7 @@ package io.mainstay.it.transactions;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
-
-import org.junit.jupiter.api.Assumptions;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -13,12 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Runs the system's PostgreSQL with its own directory and port, and without access control.
 final class PostgreSqlProcess implements SeataShop.Database {
-
-    private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
 
     private final Process server;
     private final int port;
@@ -30,13 +26,8 @@ final class PostgreSqlProcess implements SeataShop.Database {
 
     /// Starts the server. If PostgreSQL is not installed, skips the test, except in CI.
     static PostgreSqlProcess start(Path directory) throws IOException, InterruptedException {
-        Assumptions.assumeTrue(
-                Files.exists(VERSIONS) || System.getenv("MAINSTAY_CI") != null,
-                "there is no " + VERSIONS);
-        Path programs;
-        try (Stream<Path> versions = Files.list(VERSIONS)) {
-            programs = versions.findFirst().orElseThrow().resolve("bin");
-        }
+        String initdb = TestTools.require("initdb");
+        String postgres = TestTools.require("postgres");
         Files.createDirectories(directory);
         for (Path each : List.of(directory.getParent(), directory)) {
             Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -45,7 +36,7 @@ final class PostgreSqlProcess implements SeataShop.Database {
         int made =
                 run(
                                 directory,
-                                programs.resolve("initdb").toString(),
+                                initdb,
                                 "-D",
                                 data,
                                 "-U",
@@ -63,7 +54,7 @@ final class PostgreSqlProcess implements SeataShop.Database {
         Process server =
                 run(
                         directory,
-                        programs.resolve("postgres").toString(),
+                        postgres,
                         "-D",
                         data,
                         "-p",
@@ -92,7 +83,7 @@ final class PostgreSqlProcess implements SeataShop.Database {
         if (System.getProperty("user.name").equals("root")) {
             line.addAll(
                     List.of(
-                            "setpriv",
+                            TestTools.require("setpriv"),
                             "--reuid",
                             "nobody",
                             "--regid",

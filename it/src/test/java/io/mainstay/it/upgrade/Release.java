@@ -1,6 +1,7 @@
 package io.mainstay.it.upgrade;
 
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.File;
 import java.io.IOException;
@@ -77,9 +78,10 @@ public enum Release {
     /// Checks out the commit in a repository of its own, because the build records the commit id.
     private static void build(Path sources, String commit)
             throws IOException, InterruptedException {
-        run(sources, "git", "init", "-q");
-        run(sources, "git", "fetch", "-q", REPOSITORY.toString(), "HEAD");
-        run(sources, "git", "checkout", "-q", "-f", commit);
+        String git = TestTools.require("git");
+        run(sources, git, "init", "-q");
+        run(sources, git, "fetch", "-q", REPOSITORY.toString(), "HEAD");
+        run(sources, git, "checkout", "-q", "-f", commit);
         run(
                 sources,
                 "mvn -B -q -DskipTests -Dtests.compile.skip=true -pl server -am package"

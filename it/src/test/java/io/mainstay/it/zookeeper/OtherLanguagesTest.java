@@ -1,10 +1,10 @@
 package io.mainstay.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,9 +22,6 @@ import java.util.stream.Stream;
 
 /// Runs Debian's builds of ZooKeeper's C library and of Python's kazoo against a node.
 class OtherLanguagesTest {
-
-    private static final Path KAZOO = Path.of("/usr/lib/python3/dist-packages/kazoo/tests");
-    private static final Path PYTHON = Path.of("/usr/bin/python3");
 
     /// The kazoo tests that take only seconds.
     private static final List<String> SHORT = List.of("barrier", "counter", "lease", "party");
@@ -65,30 +62,29 @@ class OtherLanguagesTest {
 
     @Test
     void aProgramInCWorks() throws Exception {
-        assumeInstalled(Path.of("/usr/include/zookeeper/zookeeper.h"), "libzookeeper-mt-dev");
+        TestTools.requireAll("stdio.h", "zookeeper.h");
         Path program = directory.resolve("client");
-        run(List.of("gcc", "-o", "" + program, "" + copy("client.c"), "-lzookeeper_mt"));
+        run(
+                List.of(
+                        TestTools.require("gcc"),
+                        "-o",
+                        "" + program,
+                        "" + copy("client.c"),
+                        "-lzookeeper_mt"));
         assertThat(run(List.of("" + program, address()))).contains("all is well");
     }
 
     @Test
     void kazooPassesItsOwnTests() throws Exception {
-        assumeInstalled(KAZOO, "python3-kazoo, python3-pytest, python3-objgraph");
+        String python = TestTools.requirePython("kazoo", "pytest", "objgraph");
+        String suite = TestTools.require("python:kazoo");
         List<String> command =
-                new ArrayList<>(List.of("" + PYTHON, "" + copy("kazoo_suite.py"), address()));
+                new ArrayList<>(List.of(python, "" + copy("kazoo_suite.py"), address()));
         Stream.concat(
                         SHORT.stream(),
                         Boolean.getBoolean("mainstay.long") ? MORE.stream() : Stream.empty())
-                .forEach(name -> command.add(KAZOO + "/test_" + name + ".py"));
+                .forEach(name -> command.add(suite + "/test_" + name + ".py"));
         assertThat(run(command)).contains(" passed").doesNotContain(" failed");
-    }
-
-    private static void assumeInstalled(Path file, String packages) {
-        boolean there = Files.exists(file);
-        if (!there && "true".equals(System.getenv("MAINSTAY_CI"))) {
-            throw new AssertionError(file + " is missing; CI installs " + packages);
-        }
-        assumeTrue(there, "skipped: needs " + packages);
     }
 
     private static Path copy(String resource) throws IOException {

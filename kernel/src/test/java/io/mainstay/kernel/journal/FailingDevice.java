@@ -2,6 +2,8 @@ package io.mainstay.kernel.journal;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +29,8 @@ final class FailingDevice implements AutoCloseable {
     }
 
     static FailingDevice create(Path directory) throws IOException, InterruptedException {
+        TestTools.requireAll("mount", "umount", "fallocate");
+        String mkfs = TestTools.require("mkfs.ext4");
         FailingDevice device = new FailingDevice(directory);
         Files.createDirectory(device.store);
         Files.createDirectory(device.mounted);
@@ -35,7 +39,7 @@ final class FailingDevice implements AutoCloseable {
         try {
             device.runOrSkip("truncate", "-s", "64M", device.image);
             // No ext4 journal, so that only file data blocks fail.
-            device.runOrSkip("mkfs.ext4", "-q", "-O", "^has_journal", device.image);
+            device.runOrSkip(mkfs, "-q", "-O", "^has_journal", device.image);
             device.mount();
         } catch (RuntimeException | Error | IOException e) {
             run("umount", device.store);

@@ -1,6 +1,7 @@
 package io.mainstay.testkit.network;
 
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,6 +70,9 @@ public final class NamespaceNetwork implements TestNetwork {
 
     /// Whether this system allows a private network namespace with hosts in it.
     public static boolean isSupported() {
+        if (!TestTools.areInstalled("unshare", "nsenter", "ip", "nft")) {
+            return false;
+        }
         List<String> line = new ArrayList<>(List.of(UNSHARE_COMMAND.split(" ")));
         String veth = "ip link add one type veth peer name other\n";
         line.addAll(List.of("sh", "-c", LOOPBACK + TABLE + SWITCH + veth));
@@ -111,7 +115,12 @@ public final class NamespaceNetwork implements TestNetwork {
     private long createNamespace() {
         try {
             Process holder =
-                    new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
+                    new ProcessBuilder(
+                                    TestTools.require("unshare"),
+                                    "--net",
+                                    "sh",
+                                    "-c",
+                                    "echo; exec cat")
                             .redirectError(ProcessBuilder.Redirect.INHERIT)
                             .start();
             holders.add(holder);
@@ -130,7 +139,12 @@ public final class NamespaceNetwork implements TestNetwork {
 
     private static String runInNamespace(long pid, String script) {
         return SystemCommands.run(
-                List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c", script));
+                List.of(
+                        TestTools.require("nsenter"),
+                        "--net=/proc/" + pid + "/ns/net",
+                        "sh",
+                        "-c",
+                        script));
     }
 
     @Override

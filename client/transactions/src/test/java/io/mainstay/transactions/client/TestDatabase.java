@@ -1,11 +1,11 @@
 package io.mainstay.transactions.client;
 
+import io.mainstay.testkit.tools.TestTools;
+
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Assumptions;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -65,8 +64,8 @@ final class TestDatabase implements AutoCloseable {
     }
 
     private static TestDatabase postgresql(Path directory) throws Exception {
-        String initdb = findProgram("initdb", "/usr/lib/postgresql/15/bin");
-        String postgres = findProgram("postgres", "/usr/lib/postgresql/15/bin");
+        String initdb = TestTools.require("initdb");
+        String postgres = TestTools.require("postgres");
         String data = open(directory).resolve("data").toString();
         run(directory, initdb, "-D", data, "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync");
         int port = freePort();
@@ -92,7 +91,7 @@ final class TestDatabase implements AutoCloseable {
     }
 
     private static TestDatabase mariadb(Path directory) throws Exception {
-        String mariadbd = findProgram("mariadbd", "/usr/sbin");
+        String mariadbd = TestTools.require("mariadbd");
         Path data = open(directory).resolve("data");
         // No system tables are needed, because access control is disabled.
         run(directory, "mkdir", data.toString());
@@ -117,20 +116,6 @@ final class TestDatabase implements AutoCloseable {
         return awaitReady(source, server, directory);
     }
 
-    private static String findProgram(String name, String defaultLocation) {
-        List<String> directories =
-                new ArrayList<>(Arrays.asList(System.getenv("PATH").split(File.pathSeparator)));
-        directories.add(defaultLocation);
-        for (String directory : directories) {
-            Path program = Path.of(directory, name);
-            if (Files.isExecutable(program)) {
-                return program.toString();
-            }
-        }
-        Assumptions.assumeTrue(System.getenv("MAINSTAY_CI") != null, "there is no " + name);
-        throw new IllegalStateException("there is no " + name + " on this machine");
-    }
-
     private static Path open(Path directory) throws IOException {
         return Files.setPosixFilePermissions(
                 directory, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -145,7 +130,14 @@ final class TestDatabase implements AutoCloseable {
     private static Process launch(Path directory, String... command) throws IOException {
         List<String> all = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
-            all.addAll(List.of("setpriv", "--reuid", USER, "--regid", "nogroup", "--clear-groups"));
+            all.addAll(
+                    List.of(
+                            TestTools.require("setpriv"),
+                            "--reuid",
+                            USER,
+                            "--regid",
+                            "nogroup",
+                            "--clear-groups"));
         }
         all.addAll(List.of(command));
         return new ProcessBuilder(all)

@@ -1,6 +1,6 @@
 package io.mainstay.head.gateway;
 
-import org.junit.jupiter.api.Assumptions;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,16 +20,10 @@ record ThirdPartyServer(Process process, int port) implements AutoCloseable {
 
     /// The servers that Debian packages.
     enum Kind {
-        NGINX("/usr/sbin/nginx"),
-        APACHE("/usr/sbin/apache2"),
-        HAPROXY("/usr/sbin/haproxy"),
-        NODE("/usr/bin/node");
-
-        private final Path program;
-
-        Kind(String program) {
-            this.program = Path.of(program);
-        }
+        NGINX,
+        APACHE,
+        HAPROXY,
+        NODE;
 
         private String configuration(int port, Path directory) {
             String text =
@@ -92,10 +86,10 @@ record ThirdPartyServer(Process process, int port) implements AutoCloseable {
 
         private List<String> command(String file) {
             return switch (this) {
-                case NGINX -> List.of(program.toString(), "-c", file);
-                case APACHE -> List.of(program.toString(), "-DFOREGROUND", "-f", file);
-                case HAPROXY -> List.of(program.toString(), "-db", "-f", file);
-                case NODE -> List.of(program.toString(), file);
+                case NGINX -> List.of(TestTools.require("nginx"), "-c", file);
+                case APACHE -> List.of(TestTools.require("apache2"), "-DFOREGROUND", "-f", file);
+                case HAPROXY -> List.of(TestTools.require("haproxy"), "-db", "-f", file);
+                case NODE -> List.of(TestTools.require("node"), file);
             };
         }
     }
@@ -104,10 +98,6 @@ record ThirdPartyServer(Process process, int port) implements AutoCloseable {
     /// except in CI.
     static ThirdPartyServer start(Kind kind, Path directory)
             throws IOException, InterruptedException {
-        if (!Files.exists(kind.program)) {
-            Assumptions.assumeTrue(
-                    System.getenv("MAINSTAY_CI") != null, "there is no " + kind.program);
-        }
         Files.createDirectories(directory.resolve("empty"));
         int port = ReservedLoopbackPorts.reserve();
         Path file = directory.resolve("configuration.js");

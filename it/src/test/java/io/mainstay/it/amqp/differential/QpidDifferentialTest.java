@@ -28,7 +28,7 @@ class QpidDifferentialTest {
                 "some minutes: with --long or --seed");
         assumeTrue(
                 ReferenceQpid.isAvailable(),
-                "skipped: no Java 17 to 23 for Qpid Broker-J, or not built with --long");
+                "skipped: Qpid Broker-J is downloaded only with --long");
         long seed = Long.getLong("mainstay.seed", 1);
         int scripts = Integer.getInteger("mainstay.scripts", SCRIPTS);
         List<AmqpScript> all =

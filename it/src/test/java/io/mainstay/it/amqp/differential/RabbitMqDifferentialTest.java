@@ -29,9 +29,6 @@ class RabbitMqDifferentialTest {
         assumeTrue(
                 Boolean.getBoolean("mainstay.long") || Long.getLong("mainstay.seed") != null,
                 "some minutes: with --long or --seed");
-        assumeTrue(
-                ReferenceRabbitMq.isAvailable(),
-                "skipped: no RabbitMQ (package rabbitmq-server, or RABBITMQ_PROGRAM)");
         long seed = Long.getLong("mainstay.seed", 1);
         int scripts = Integer.getInteger("mainstay.scripts", SCRIPTS);
         List<AmqpScript> all =

@@ -5,28 +5,20 @@ import com.rabbitmq.client.Connection;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.ReservedPorts;
-
-import org.jspecify.annotations.Nullable;
+import io.mainstay.testkit.tools.TestTools;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Runs an in-memory Apache Qpid Broker-J in its own process. It needs an older Java, because
 /// `Subject.getSubject` no longer works since Java 24.
 final class ReferenceQpid implements AutoCloseable {
 
     private static final Path JARS = Path.of("target", "qpid");
-    private static final Path JAVAS = Path.of("/usr/lib/jvm");
-    private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"([0-9]+)");
-    private static final int OLDEST = 17;
-    private static final int NEWEST = 23;
+
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private final BrokerEndpoint peer;
@@ -38,14 +30,11 @@ final class ReferenceQpid implements AutoCloseable {
     }
 
     static boolean isAvailable() {
-        return Files.isDirectory(JARS) && java() != null;
+        return Files.isDirectory(JARS);
     }
 
     static ReferenceQpid start(Path home) throws IOException {
-        Path java = java();
-        if (java == null) {
-            throw new IllegalStateException("no Java that Qpid runs on");
-        }
+        Path java = Path.of(TestTools.require("java-17"));
         int port = ReservedPorts.reserve();
         Files.createDirectories(home);
         Path sources = Path.of("src", "test", "resources", "qpid");
@@ -77,32 +66,6 @@ final class ReferenceQpid implements AutoCloseable {
         try (Connection connection = peer.factory().newConnection()) {
             return connection.isOpen();
         } catch (Exception notYet) {
-            return false;
-        }
-    }
-
-    /// Returns an installed Java that can run Qpid, or null.
-    private static @Nullable Path java() {
-        try (Stream<Path> all = Files.isDirectory(JAVAS) ? Files.list(JAVAS) : Stream.empty()) {
-            return all.filter(ReferenceQpid::isSupportedJava)
-                    .map(home -> home.resolve("bin").resolve("java"))
-                    .filter(Files::isExecutable)
-                    .findFirst()
-                    .orElse(null);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean isSupportedJava(Path home) {
-        try {
-            Matcher version = VERSION.matcher(Files.readString(home.resolve("release")));
-            if (!version.find()) {
-                return false;
-            }
-            int number = Integer.parseInt(version.group(1));
-            return OLDEST <= number && number <= NEWEST;
-        } catch (IOException none) {
             return false;
         }
     }

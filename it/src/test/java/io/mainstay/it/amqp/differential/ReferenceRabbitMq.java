@@ -4,6 +4,7 @@ import com.rabbitmq.client.Connection;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
-/// Runs a real RabbitMQ in its own process, from Debian's package or from [#PROGRAM]. If [#ADDRESS]
-/// is set, uses that running broker instead.
+/// Runs a real RabbitMQ in its own process, or uses the running broker at [#ADDRESS]. The
+/// environment variable `RABBITMQ_PROGRAM` selects another `rabbitmq-server`, whose Erlang must be
+/// beside it or on the `PATH`.
 public final class ReferenceRabbitMq implements AutoCloseable {
 
     /// The system property with the loopback AMQP port of a running RabbitMQ.
@@ -30,22 +33,6 @@ public final class ReferenceRabbitMq implements AutoCloseable {
 
     /// The system property with the port of that broker's management API.
     private static final String API = "mainstay.it.rabbitmq-api-port";
-
-    /// The environment variable `RABBITMQ_PROGRAM` selects another `rabbitmq-server`. Its Erlang
-    /// must be beside it or on the `PATH`.
-    private static final Path PROGRAM =
-            Path.of(
-                    System.getenv()
-                            .getOrDefault(
-                                    "RABBITMQ_PROGRAM", "/usr/lib/rabbitmq/bin/rabbitmq-server"));
-
-    /// The same for tests that need RabbitMQ 4. The default is where `.ci/run --long` installs it.
-    private static final Path PROGRAM_4 =
-            Path.of(
-                    System.getenv()
-                            .getOrDefault(
-                                    "RABBITMQ_PROGRAM",
-                                    "/opt/mainstay-rabbitmq/bin/rabbitmq-server"));
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
@@ -79,29 +66,22 @@ public final class ReferenceRabbitMq implements AutoCloseable {
         this.environment = environment;
     }
 
-    public static boolean isAvailable() {
-        return Files.isExecutable(PROGRAM) || Integer.getInteger(ADDRESS, 0) != 0;
-    }
-
-    public static boolean isVersion4Available() {
-        return Files.isExecutable(PROGRAM_4) || Integer.getInteger(ADDRESS, 0) != 0;
-    }
-
     public static ReferenceRabbitMq start(Path home, Plugin... extraPlugins) throws IOException {
-        return start(PROGRAM, home, extraPlugins);
+        return start(() -> TestTools.require("rabbitmq-server"), home, extraPlugins);
     }
 
     public static ReferenceRabbitMq startVersion4(Path home, Plugin... extraPlugins)
             throws IOException {
-        return start(PROGRAM_4, home, extraPlugins);
+        return start(() -> TestTools.require("rabbitmq-server-4"), home, extraPlugins);
     }
 
-    private static ReferenceRabbitMq start(Path program, Path home, Plugin... extraPlugins)
-            throws IOException {
+    private static ReferenceRabbitMq start(
+            Supplier<String> server, Path home, Plugin... extraPlugins) throws IOException {
         int running = Integer.getInteger(ADDRESS, 0);
         if (running != 0 && extraPlugins.length == 0) {
             return new ReferenceRabbitMq(running, Integer.getInteger(API, 0), null, Map.of());
         }
+        Path program = Path.of(server.get());
         int port = ReservedPorts.reserve();
         int apiPort = ReservedPorts.reserve();
         Files.createDirectories(home);
