@@ -66,17 +66,13 @@ public interface KeyspaceService {
     /// changes only when that node fails, whichever node leads.
     int master();
 
-    /// Whether the keyspace dates from a release in which every node called itself the master.
-    boolean predatesRoles();
-
     /// Returns the max size of a request, which follows the smallest heap.
     int maxRequestBytes();
 
     /// Returns the number of a database's keys that were evicted since its nodes started.
     CompletableFuture<Long> evictedKeys(String namespace, int database);
 
-    /// Runs the query on every node that is up, or only on this one until the cluster is finalized.
-    /// Fails if a node does not respond.
+    /// Runs the query on every node that is up. Fails if a node does not respond.
     CompletableFuture<List<String>> queryConnections(ConnectionQuery query);
 
     /// Sets this node's handler for [#queryConnections].

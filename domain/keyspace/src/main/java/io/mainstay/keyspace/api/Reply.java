@@ -82,8 +82,7 @@ public sealed interface Reply {
     /// A bulk string without the three-letter format in RESP2.
     record Verbatim(String format, String text) implements Reply {}
 
-    /// The integer reply to PUBLISH below format level 6, where the node that sends the
-    /// reply counts its own subscribers.
+    /// The result of PUBLISH in a log entry from below format level 6. No client receives it.
     record ReceiverCount(Bytes channel, boolean isSharded) implements Reply {}
 
     static Reply of(long value) {

@@ -4,7 +4,6 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.DomainContext;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
@@ -55,8 +54,7 @@ public final class PlacedKeyGroups implements KeyGroups {
 
     @Override
     public boolean spreadsNamespaces() {
-        return context.placement().placement().level() >= FormatLevel.V0_4
-                && stayingMembers().count() > DataGroups.DEFAULT_FACTOR;
+        return stayingMembers().count() > DataGroups.DEFAULT_FACTOR;
     }
 
     @Override

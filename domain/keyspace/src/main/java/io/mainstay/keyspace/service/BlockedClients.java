@@ -4,7 +4,6 @@ import io.mainstay.keyspace.api.BlockingWait;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.Reply;
-import io.mainstay.keyspace.rules.Arguments;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.state.AppliedEffects;
@@ -12,7 +11,6 @@ import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.keyspace.view.KeyEntry;
-import io.mainstay.keyspace.view.Keyspace;
 import io.mainstay.keyspace.view.PopTicket;
 import io.mainstay.platform.Clock;
 
@@ -26,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
@@ -34,8 +31,6 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A *woken* waiter's session runs its command again. A pop or `XREADGROUP` has a [PopTicket], and
 /// is woken when that stops waiting. `XREAD` is served from the stream as the waking request left it.
-/// Below format level 6 there are no tickets:
-/// the waiters are tried on the view, oldest first, so that one element wakes one waiter.
 final class BlockedClients {
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(36_500);
 
@@ -66,9 +61,6 @@ final class BlockedClients {
         private long readVersion = Long.MAX_VALUE;
 
         volatile @Nullable KeyEntry stream;
-
-        /// Completes when the retry after the last wake-up has ended.
-        private CompletableFuture<Boolean> retried = CompletableFuture.completedFuture(true);
 
         /// The reply that ends the wait, unless a retry in flight succeeds.
         volatile @Nullable Reply finalReply;
@@ -138,27 +130,6 @@ final class BlockedClients {
         return (int) byDeadline.stream().filter(waiter -> !waiter.isRemote).count();
     }
 
-    boolean isEmpty() {
-        return byDeadline.isEmpty();
-    }
-
-    synchronized boolean hasWaiters(DatabaseId database, List<byte[]> keys) {
-        return keys.stream()
-                .anyMatch(name -> byKey.containsKey(new Key(database, new Bytes(name))));
-    }
-
-    /// Completes, on any thread, when the waiters on these keys that are woken now have retried.
-    synchronized CompletableFuture<?> pendingRetries(DatabaseId database, List<byte[]> keys) {
-        return CompletableFuture.allOf(
-                keys.stream()
-                        .map(Bytes::new)
-                        .distinct()
-                        .flatMap(name -> waitersOf(new Key(database, name)).stream())
-                        .filter(waiter -> waiter.isWoken)
-                        .map(waiter -> waiter.retried)
-                        .toArray(CompletableFuture<?>[]::new));
-    }
-
     synchronized void add(KeyspaceReplica replica, Waiter waiter) {
         long timeoutMs = waiter.condition.timeoutMs();
         waiter.number = ++lastNumber;
@@ -179,15 +150,10 @@ final class BlockedClients {
         }
         waiter.keys.forEach(
                 key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter));
-        if (new Arguments(waiter.condition.retry()).name().equals("xread")) {
-            replica.machine.reportStreams();
-            waiter.readVersion = replica.view().keyspace().version();
-        }
-        // A key may have become ready since the command ran.
-        KeyspaceState view = replica.view();
-        if (trialOf(replica, view, view.keyspace(), waiter).isReady(waiter.condition)) {
-            wake(replica, waiter.keys);
-        }
+        replica.machine.reportStreams();
+        waiter.readVersion = replica.view().keyspace().version();
+        // A stream may have grown since the command ran.
+        wakeReaders(replica, List.of(waiter));
     }
 
     private static void endIfMoved(KeyspaceReplica replica, Waiter waiter) {
@@ -197,12 +163,6 @@ final class BlockedClients {
                 && replica.view().epochOf(waiter.database.namespace()) != waiter.epoch) {
             waiter.end(CommandOutcome.MOVED.reply());
         }
-    }
-
-    /// @param remaining the keys as earlier waiters leave them
-    private static Execution trialOf(
-            KeyspaceReplica replica, KeyspaceState view, Keyspace remaining, Waiter waiter) {
-        return replica.preview(remaining, waiter.database, false, view.timeMs());
     }
 
     private void checkTicket(KeyspaceReplica replica, PopTicket.Id id) {
@@ -220,13 +180,12 @@ final class BlockedClients {
         waiter.isWoken = false;
         if (waiter.ticket != null) {
             checkTicket(replica, waiter.ticket);
+        } else {
+            wakeReaders(replica, List.of(waiter));
         }
-        waiter.retried.complete(true);
-        wakeSuccessors(replica, waiter);
     }
 
-    synchronized void remove(KeyspaceReplica replica, Waiter waiter) {
-        waiter.retried.complete(true);
+    synchronized void remove(Waiter waiter) {
         byDeadline.remove(waiter);
         if (waiter.ticket != null) {
             byTicket.remove(waiter.ticket);
@@ -237,21 +196,6 @@ final class BlockedClients {
                 byKey.remove(key);
             }
         }
-        if (waiter.isWoken) {
-            wakeSuccessors(replica, waiter);
-        }
-    }
-
-    /// Offers what a woken waiter has left to the others. The last woken waiter of a key does it for all.
-    private void wakeSuccessors(KeyspaceReplica replica, Waiter finished) {
-        if (finished.keys.isEmpty()) {
-            return;
-        }
-        wake(
-                replica,
-                finished.keys.stream()
-                        .filter(key -> waitersOf(key).stream().noneMatch(waiter -> waiter.isWoken))
-                        .toList());
     }
 
     private Set<Waiter> waitersOf(Key key) {
@@ -278,7 +222,9 @@ final class BlockedClients {
             }
             mayAffectAll |= event instanceof KeyspaceEvent.DatabaseReplaced;
         }
-        wake(replica, mayAffectAll ? byKey.keySet() : ready);
+        Set<Waiter> readers = new LinkedHashSet<>();
+        (mayAffectAll ? byKey.keySet() : ready).forEach(key -> readers.addAll(waitersOf(key)));
+        wakeReaders(replica, readers);
     }
 
     private void serveReaders(KeyspaceReplica replica, List<AppliedEffects.StreamState> streams) {
@@ -301,26 +247,25 @@ final class BlockedClients {
         }
     }
 
-    private void wake(KeyspaceReplica replica, Collection<Key> keys) {
-        Set<Waiter> candidates = new TreeSet<>(Comparator.comparingLong(waiter -> waiter.number));
-        keys.forEach(key -> candidates.addAll(waitersOf(key)));
+    /// Wakes the readers that no reported stream has served, if the view has a reply for them.
+    private static void wakeReaders(KeyspaceReplica replica, Collection<Waiter> readers) {
         KeyspaceState view = replica.view();
-        Keyspace remaining = view.keyspace();
         long steps = 0;
-        candidates.removeIf(waiter -> waiter.stream != null);
-        for (Waiter waiter : candidates) {
-            Execution trial = trialOf(replica, view, remaining, waiter);
+        for (Waiter waiter : readers) {
+            if (waiter.stream != null || waiter.isWoken) {
+                continue;
+            }
+            Execution trial =
+                    replica.preview(view.keyspace(), waiter.database, false, view.timeMs());
             // Beyond one budget for all trials, a needless retry is cheaper.
             if (steps < Budget.MAX_STEPS) {
                 if (!trial.isReady(waiter.condition)) {
                     continue;
                 }
                 trial.execute(waiter.condition.retry());
-                remaining = trial.keyspace();
                 steps += trial.budget().used();
             }
-            if (!waiter.isWoken && trial.blockingWait() == null) {
-                waiter.retried = new CompletableFuture<>();
+            if (trial.blockingWait() == null) {
                 waiter.isWoken = true;
                 waiter.onChange.run();
             }

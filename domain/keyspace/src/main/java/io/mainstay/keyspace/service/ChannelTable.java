@@ -2,10 +2,8 @@ package io.mainstay.keyspace.service;
 
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.keyspace.api.Bytes;
-import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.GlobPattern;
 import io.mainstay.keyspace.api.KeyspaceEvent;
-import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.ExecutionAbortedException;
@@ -37,11 +35,6 @@ final class ChannelTable {
     private static final long MAX_COMMIT_STEPS = ReceiverCounter.MAX_TOTAL_STEPS;
 
     private static final int STEPS_PER_DELIVERY = 4;
-
-    /// Bound what counting receivers adds to a script's time on the event loop, and to its log entry.
-    private static final int MAX_COUNTED_NAMES = 256;
-
-    private static final int MAX_COUNTED_NAME_BYTES = 512;
 
     /// A channel or a pattern. It is comparable, so that colliding hashes stay cheap.
     record Name(String namespace, SubscriptionKind kind, Bytes bytes) implements Comparable<Name> {
@@ -106,13 +99,6 @@ final class ChannelTable {
         return (long) SUBSCRIPTION_BYTES + name.array().length;
     }
 
-    synchronized Map<String, Integer> counts(String namespace, SubscriptionKind kind) {
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        section(namespace, kind)
-                .forEach((name, subscribers) -> counts.put(name.toString(), subscribers.size()));
-        return counts;
-    }
-
     synchronized int subscribersOf(Name name) {
         return section(name.namespace, name.kind).getOrDefault(name.bytes, Set.of()).size();
     }
@@ -168,31 +154,6 @@ final class ChannelTable {
         return matches;
     }
 
-    /// Returns the names that have receivers on this node. At a limit, the rest is left out.
-    synchronized List<ChannelReceivers> receiversOf(String namespace, List<byte[]> names) {
-        if (sections.isEmpty()) {
-            return List.of();
-        }
-        List<ChannelReceivers> counted = new ArrayList<>();
-        Budget budget = new Budget(MAX_MATCH_STEPS);
-        for (byte[] name : names.subList(0, Math.min(names.size(), MAX_COUNTED_NAMES))) {
-            if (name.length <= MAX_COUNTED_NAME_BYTES && !budget.isExhausted()) {
-                for (boolean isSharded : List.of(false, true)) {
-                    int count = count(namespace, new Bytes(name), isSharded, budget);
-                    if (count > 0) {
-                        counted.add(new ChannelReceivers(name, isSharded, count));
-                    }
-                }
-            }
-        }
-        return counted;
-    }
-
-    private synchronized int count(
-            String namespace, Bytes channel, boolean isSharded, Budget budget) {
-        return receiversIn(matches(namespace, channel, isSharded, budget, _ -> {}));
-    }
-
     private static int receiversIn(List<Match> matches) {
         int count = 0;
         for (Match match : matches) {
@@ -204,14 +165,6 @@ final class ChannelTable {
     private static void dropUnmatched(ChannelSubscriber subscriber) {
         subscriber.onLost(
                 "matching the namespace's patterns against a channel took too many steps");
-    }
-
-    /// Replaces the reply of `PUBLISH` with the number of this node's receivers.
-    Reply resolve(String namespace, Reply reply) {
-        if (!(reply instanceof Reply.ReceiverCount(Bytes channel, boolean isSharded))) {
-            return reply;
-        }
-        return Reply.of(count(namespace, channel, isSharded, new Budget(MAX_MATCH_STEPS)));
     }
 
     synchronized void onApplied(AppliedEffects effects) {

@@ -3,7 +3,6 @@ package io.mainstay.keyspace.service;
 import io.mainstay.common.memory.HeapSize;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.keyspace.api.Bytes;
-import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
 import io.mainstay.keyspace.api.KeyspaceSession;
@@ -25,7 +24,6 @@ import io.mainstay.keyspace.state.KeyspaceState;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -48,8 +46,6 @@ final class ClientSession implements KeyspaceSession {
 
     /// These need neither keys nor a quorum.
     private static final Set<String> LOCAL_COMMANDS = Set.of("ping", "echo", "select");
-
-    private static final Set<String> PUBLISHING_SCRIPT_COMMANDS = Set.of("eval", "evalsha");
 
     private static final Set<String> TRANSACTION_COMMANDS =
             Set.of("multi", "exec", "discard", "watch", "unwatch");
@@ -108,15 +104,6 @@ final class ClientSession implements KeyspaceSession {
                             done));
         } else if (spec == null) {
             controlTransaction(arguments, done);
-        } else if (!node.view().clients().hasLevel6()
-                && !node.host.hasLevel6()
-                && RedisCommands.table(false).find(arguments) == null) {
-            reject(
-                    new Reply.Failure(
-                            "ERR unknown command '"
-                                    + spec.name()
-                                    + "' until the upgrade is complete: run 'mainstay cluster finalize'"),
-                    done);
         } else if (isReadOnly && (spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.PUBSUB))) {
             reject(noPermission(spec.name()), done);
         } else if (transaction.isOpen) {
@@ -143,8 +130,7 @@ final class ClientSession implements KeyspaceSession {
                                     node.host.quotaBytes(namespace),
                                     false,
                                     List.of(),
-                                    invocations,
-                                    receiversFor(operation.specs, invocations));
+                                    invocations);
             operation.isCached = cachesReads;
             backend.add(operation);
         }
@@ -155,24 +141,7 @@ final class ClientSession implements KeyspaceSession {
         return args.count() == 3
                 && args.option(0).equals("OBJECT")
                 && args.option(1).equals("IDLETIME")
-                && !transaction.isOpen
-                && node.host.hasLevel6();
-    }
-
-    /// Counts the receivers of the channels that scripts get as keys or arguments.
-    private List<ChannelReceivers> receiversFor(
-            List<CommandSpec> specs, List<Invocation> invocations) {
-        if (node.view().clients().hasLevel6()) {
-            return List.of();
-        }
-        List<byte[]> names = new ArrayList<>();
-        for (int i = 0; i < specs.size(); i++) {
-            if (PUBLISHING_SCRIPT_COMMANDS.contains(specs.get(i).name())) {
-                List<byte[]> arguments = invocations.get(i).arguments();
-                names.addAll(arguments.subList(3, arguments.size()));
-            }
-        }
-        return names.isEmpty() ? List.of() : node.channels.receiversOf(namespace, names);
+                && !transaction.isOpen;
     }
 
     private static Reply noPermission(String command) {
@@ -297,13 +266,7 @@ final class ClientSession implements KeyspaceSession {
                             queued.specs,
                             !queued.watched.isEmpty() || queued.missingWatches > 0,
                             queued.bytes,
-                            reply ->
-                                    done.accept(
-                                            queued.complete(
-                                                    reply,
-                                                    item ->
-                                                            node.channels.resolve(
-                                                                    namespace, item))));
+                            reply -> done.accept(queued.complete(reply)));
             boolean resp3 = isResp3;
             boolean readOnly = isReadOnly;
             operation.command =
@@ -316,8 +279,7 @@ final class ClientSession implements KeyspaceSession {
                                     node.host.quotaBytes(namespace),
                                     true,
                                     queued.watched,
-                                    queued.missingWatches > 0 ? List.of() : queued.invocations,
-                                    receiversFor(queued.specs, queued.invocations));
+                                    queued.missingWatches > 0 ? List.of() : queued.invocations);
             operation.touchesKeys = touchesKeys;
             operation.isCached = cachesReads;
             backend.add(operation);

@@ -16,9 +16,6 @@ final class ClusterErrors implements CommandBatcher.FailureReplyFactory<CommandO
     static final Reply DIVERGED =
             tryAgain(
                     "this node's keys differ from the other replicas and are being repaired; use another node");
-    static final Reply NOT_FINALIZED =
-            new Reply.Failure(
-                    "ERR Redis commands are unavailable until the upgrade is complete: run 'mainstay cluster finalize'");
     static final Reply NO_BUFFER =
             new Reply.Failure(
                     "OOM the pending commands, transactions and watches of this node's clients fill their share of the heap");

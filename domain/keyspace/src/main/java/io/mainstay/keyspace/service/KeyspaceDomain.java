@@ -12,7 +12,6 @@ import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.domain.RecoveryCheck;
 import io.mainstay.kernel.group.FeatureGate;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
@@ -23,7 +22,6 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceStats;
-import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.placement.GroupUsage;
 import io.mainstay.keyspace.placement.KeyGroups;
 import io.mainstay.keyspace.placement.KeyRecoveryCheck;
@@ -228,9 +226,7 @@ public final class KeyspaceDomain implements Domain {
 
         @Override
         public long sharedLimitBytes() {
-            return context.placement().placement().level() >= FormatLevel.V0_4
-                    ? Math.max(0, keys.limitBytes() - keys.recentFurtherBytes())
-                    : Long.MAX_VALUE;
+            return Math.max(0, keys.limitBytes() - keys.recentFurtherBytes());
         }
 
         @Override
@@ -241,16 +237,6 @@ public final class KeyspaceDomain implements Domain {
         @Override
         public long newSecret() {
             return ByteBuffer.wrap(Secrets.bytes(Long.BYTES)).getLong();
-        }
-
-        @Override
-        public boolean isFinalized() {
-            return context.placement().placement().level() >= KeyspaceCommand.LEVEL;
-        }
-
-        @Override
-        public boolean hasLevel6() {
-            return context.placement().placement().level() >= FormatLevel.V0_4;
         }
 
         @Override

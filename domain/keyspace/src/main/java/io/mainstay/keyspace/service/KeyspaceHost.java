@@ -23,20 +23,13 @@ interface KeyspaceHost {
 
     long heapBytes();
 
-    /// Returns the memory that the other stores leave for keys, or `Long.MAX_VALUE` while some
-    /// node does not understand such a limit.
+    /// Returns the memory that the other stores leave for keys.
     long sharedLimitBytes();
 
     long quotaBytes(String namespace);
 
     /// Returns a random number that clients cannot predict.
     long newSecret();
-
-    /// Whether all nodes understand the keyspace.
-    boolean isFinalized();
-
-    /// Whether all nodes understand format level 6.
-    boolean hasLevel6();
 
     FeatureGate features();
 

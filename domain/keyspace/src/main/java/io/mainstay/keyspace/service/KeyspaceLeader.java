@@ -75,8 +75,7 @@ final class KeyspaceLeader {
         long nowMs = replica.group().timeMs();
         // Reads use the time of the last command if that is later, so a step back needs a command.
         boolean isDue =
-                !view.isInitialized()
-                        || needsUpgrade(view)
+                !view.clients().hasLevel6()
                         || view.keyspace().nextDeadlineMs() < nowMs
                         || view.timeMs() - nowMs > MAX_AHEAD_MS;
         if (!isDue
@@ -97,17 +96,13 @@ final class KeyspaceLeader {
                 });
     }
 
-    private boolean needsUpgrade(KeyspaceState view) {
-        return !view.clients().hasLevel6() && host.hasLevel6();
-    }
-
     /// The master stays the node that clients have seen so far: the leader, or before that the leader of `meta`.
     private KeyspaceCommand nextCommand(KeyspaceState view, int maxKeys) {
         int self = host.rpc().transport().self();
         if (view.isInitialized()) {
-            return needsUpgrade(view)
-                    ? new KeyspaceCommand.SetMaster(self)
-                    : new KeyspaceCommand.Expire(maxKeys);
+            return view.clients().hasLevel6()
+                    ? new KeyspaceCommand.Expire(maxKeys)
+                    : new KeyspaceCommand.SetMaster(self);
         }
         if (!node.isHome()) {
             // With one seed, a SCAN cursor is valid in every group.
@@ -123,10 +118,8 @@ final class KeyspaceLeader {
                         host.newSecret(),
                         host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT);
         int metaLeader = host.meta().status().leader();
-        return host.hasLevel6()
-                ? new KeyspaceCommand.InitializeAtLevel6(
-                        initialize, metaLeader < 0 ? self : metaLeader)
-                : initialize;
+        return new KeyspaceCommand.InitializeAtLevel6(
+                initialize, metaLeader < 0 ? self : metaLeader);
     }
 
     private void followLimits() {

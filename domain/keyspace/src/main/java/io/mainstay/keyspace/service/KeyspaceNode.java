@@ -280,10 +280,13 @@ final class KeyspaceNode {
         return digests == null ? List.of() : digests.findings();
     }
 
-    /// Returns the replica if it takes commands; otherwise use [#awaitCurrent].
+    /// Returns the replica if it takes commands; otherwise use [#awaitCurrent]. It takes none until
+    /// the leader has initialized the keyspace, or has switched one stored by 0.3.0 to level 6.
     @Nullable KeyspaceReplica servingReplica() {
         KeyspaceReplica present = replica;
-        return present != null && present.view().isInitialized() && !isDiverged() ? present : null;
+        return present != null && present.view().clients().hasLevel6() && !isDiverged()
+                ? present
+                : null;
     }
 
     /// Returns the replica, to a caller that has seen it serve.
@@ -304,9 +307,7 @@ final class KeyspaceNode {
 
     private void awaitCurrent(
             Consumer<Consumer<ReadBarrier.Freshness>> await, Consumer<Reply> done) {
-        if (replica == null && !host.isFinalized()) {
-            done.accept(ClusterErrors.NOT_FINALIZED);
-        } else if (isDiverged()) {
+        if (isDiverged()) {
             done.accept(ClusterErrors.DIVERGED);
         } else {
             host.requestGroup();

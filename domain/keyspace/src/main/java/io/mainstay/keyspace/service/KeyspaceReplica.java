@@ -184,9 +184,7 @@ final class KeyspaceReplica {
         }
         execution.setPolicies(view.memory().policiesOf(command.namespace()));
         CommandOutcome outcome = CommandOutcome.run(command, execution);
-        if (execution.hasLevel6()) {
-            reads.add(execution);
-        }
+        reads.add(execution);
         counters.hits.add(execution.hits());
         counters.misses.add(execution.misses());
         RuntimeException error = execution.internalError();

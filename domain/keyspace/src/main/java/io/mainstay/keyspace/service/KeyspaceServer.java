@@ -93,12 +93,6 @@ final class KeyspaceServer implements KeyspaceService {
         return CompletableFuture.completedFuture(new Reply.Failure("ERR " + message));
     }
 
-    private static CompletableFuture<Reply> needsLevel6(String feature) {
-        return error(
-                feature
-                        + " is unavailable until the upgrade is complete: run 'mainstay cluster finalize'");
-    }
-
     private static boolean isDatabase(int number) {
         return number >= 0 && number < RedisCommands.DATABASES;
     }
@@ -238,9 +232,6 @@ final class KeyspaceServer implements KeyspaceService {
     @Override
     public CompletableFuture<Reply> setEvictionPolicy(
             String namespace, int database, EvictionPolicy policy) {
-        if (policy.tracksUsage() && !host.hasLevel6()) {
-            return needsLevel6("the policy " + policy.externalName());
-        }
         return isDatabase(database)
                 ? configure(new KeyspaceCommand.SetPolicy(namespace, database, policy))
                 : error("DB index is out of range");
@@ -290,9 +281,7 @@ final class KeyspaceServer implements KeyspaceService {
                     "invalid number of shards %d (allowed: 1 to %d)"
                             .formatted(count, NamespaceLayout.MAX_SHARDS));
         }
-        return host.hasLevel6()
-                ? home.whenCurrent(() -> storeShards(namespace, count))
-                : needsLevel6("splitting a namespace");
+        return home.whenCurrent(() -> storeShards(namespace, count));
     }
 
     private CompletableFuture<Reply> storeShards(String namespace, int count) {
@@ -380,19 +369,10 @@ final class KeyspaceServer implements KeyspaceService {
     }
 
     @Override
-    public boolean predatesRoles() {
-        KeyspaceState view = home.view();
-        return view.isInitialized() ? view.clients().predatesRoles() : !host.hasLevel6();
-    }
-
-    @Override
     public int maxRequestBytes() {
         KeyspaceState view = home.view();
-        if (!view.isInitialized()) {
-            return Budget.maxRequestBytes(host.hasLevel6() ? host.heapBytes() : 0);
-        }
         return Budget.maxRequestBytes(
-                view.clients().hasLevel6() ? view.memory().smallestHeapBytes() : 0);
+                view.isInitialized() ? view.memory().smallestHeapBytes() : host.heapBytes());
     }
 
     @Override

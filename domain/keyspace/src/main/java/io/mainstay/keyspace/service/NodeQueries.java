@@ -138,7 +138,7 @@ final class NodeQueries {
     }
 
     CompletableFuture<List<String>> connections(ConnectionQuery query) {
-        Set<Integer> nodes = new TreeSet<>(host.hasLevel6() ? rpc.transport().others() : Set.of());
+        Set<Integer> nodes = new TreeSet<>(rpc.transport().others());
         nodes.add(rpc.transport().self());
         CompletableFuture<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (int each : nodes) {

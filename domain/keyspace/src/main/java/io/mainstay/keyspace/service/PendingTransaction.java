@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /// The watches and the queued commands of a session's next `EXEC`. Confined to its event loop.
 final class PendingTransaction {
@@ -59,7 +58,7 @@ final class PendingTransaction {
     }
 
     /// Runs the head's commands if the transaction was applied, and returns the reply to `EXEC`.
-    Reply complete(Reply applied, UnaryOperator<Reply> resolver) {
+    Reply complete(Reply applied) {
         if (missingWatches > 0) {
             return Reply.NULL_ARRAY;
         }
@@ -70,7 +69,7 @@ final class PendingTransaction {
         Iterator<Reply> replicated = items.iterator();
         while (replies.size() < items.size() + localCommands.size()) {
             Supplier<Reply> local = localCommands.get(replies.size());
-            replies.add(local == null ? resolver.apply(replicated.next()) : local.get());
+            replies.add(local == null ? replicated.next() : local.get());
         }
         return new Reply.Array(replies);
     }

@@ -6,7 +6,6 @@ import io.mainstay.keyspace.api.NamespaceDescription;
 import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.state.DatabaseId;
-import io.mainstay.keyspace.view.ClusterClients;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,12 +24,10 @@ record ReplicaDescription(KeyspaceNode node, String namespace) implements Namesp
 
     @Override
     public Map<String, Integer> subscriberCounts(SubscriptionKind kind) {
-        ClusterClients clients = node.view().clients();
-        if (!clients.hasLevel6()) {
-            return node.channels.counts(namespace, kind);
-        }
         Map<String, Integer> counts = new LinkedHashMap<>();
-        clients.subscribers()
+        node.view()
+                .clients()
+                .subscribers()
                 .rowsOf(namespace, kind)
                 .forEach(row -> counts.merge(Bytes.latin1(row.name()), row.count(), Integer::sum));
         return counts;
@@ -38,10 +35,6 @@ record ReplicaDescription(KeyspaceNode node, String namespace) implements Namesp
 
     @Override
     public int subscriberCount(SubscriptionKind kind, byte[] name) {
-        ClusterClients clients = node.view().clients();
-        return clients.hasLevel6()
-                ? clients.subscribers().count(namespace, kind, name)
-                : node.channels.subscribersOf(
-                        new ChannelTable.Name(namespace, kind, new Bytes(name)));
+        return node.view().clients().subscribers().count(namespace, kind, name);
     }
 }

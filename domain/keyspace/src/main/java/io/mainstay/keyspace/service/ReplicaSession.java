@@ -73,11 +73,6 @@ final class ReplicaSession implements SessionBackend {
         } else if (tracker != null && operation.isCached) {
             track(operation, tracker);
         }
-        if (!node.blocked.isEmpty()
-                && operation.arguments != null
-                && SessionOperation.yieldsToBlockedClients(operation.specs.getFirst())) {
-            operation.contendedKeys = operation.specs.getFirst().keys().keysOf(operation.arguments);
-        }
         pipeline.add(operation);
     }
 

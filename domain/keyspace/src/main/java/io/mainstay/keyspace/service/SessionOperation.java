@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -87,12 +86,6 @@ final class SessionOperation {
 
     /// The work of a local operation that asks other nodes, given the selected database.
     @Nullable BiConsumer<Integer, Consumer<Reply>> query;
-
-    /// The keys on which clients that are already blocked go first.
-    List<byte[]> contendedKeys = List.of();
-
-    /// The retries of those clients. They are awaited once, so that a busy queue starves no command.
-    @Nullable CompletableFuture<?> earlierRetries;
 
     /// Whether this read is cheap enough for every replica to run it.
     boolean isCheap;
@@ -215,16 +208,6 @@ final class SessionOperation {
             bytes += ARGUMENT_BYTES + argument.length;
         }
         return bytes;
-    }
-
-    /// Whether a command could take or see an element that is due to a blocked client. Pushes are
-    /// left out, so that a pipeline of them shares one sync.
-    static boolean yieldsToBlockedClients(CommandSpec spec) {
-        return switch (spec.name()) {
-            case "lpush", "rpush", "zadd" -> false;
-            case "del", "unlink", "exists", "xreadgroup", "xdel", "xtrim" -> true;
-            default -> spec.family().equals("list") || spec.family().equals("sorted-set");
-        };
     }
 
     /// Whether a command is accepted when the disk is full.

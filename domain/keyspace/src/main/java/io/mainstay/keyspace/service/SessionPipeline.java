@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -206,9 +205,6 @@ final class SessionPipeline {
             dropWaiting();
             return false;
         }
-        if (yieldsToBlockedClients(next)) {
-            return false;
-        }
         KeyspaceReplica replica = node.servingReplica();
         if (!started.isEmpty()) {
             boolean joinsWrites =
@@ -235,25 +231,6 @@ final class SessionPipeline {
             run(next);
         }
         return true;
-    }
-
-    /// Whether an operation must wait for blocked clients that an earlier write has woken, or that
-    /// a write in flight may wake.
-    private boolean yieldsToBlockedClients(SessionOperation operation) {
-        if (operation.contendedKeys.isEmpty()) {
-            return false;
-        }
-        DatabaseId selected = new DatabaseId(namespace, database);
-        if (!started.isEmpty()) {
-            return node.blocked.hasWaiters(selected, operation.contendedKeys);
-        }
-        CompletableFuture<?> retries = operation.earlierRetries;
-        if (retries == null) {
-            retries = node.blocked.pendingRetries(selected, operation.contendedKeys);
-            operation.earlierRetries = retries;
-            var _ = retries.thenRun(this::schedule);
-        }
-        return !retries.isDone();
     }
 
     /// Starts the barrier after the loop's current task, so that it covers a whole pipeline.
@@ -336,10 +313,7 @@ final class SessionPipeline {
         if (!operation.mayBlock) {
             lastSubmittedNumber = operation.number;
         }
-        if (operation.needsTicket
-                && operation.ticket == 0
-                && waiter == null
-                && node.view().clients().hasLevel6()) {
+        if (operation.needsTicket && operation.ticket == 0) {
             operation.ticket = node.tickets.open();
         }
         operation.outcome = null;
@@ -454,7 +428,7 @@ final class SessionPipeline {
         if (operation.ticket != 0) {
             closeTicket(operation, reply);
         } else if (!isClosed) {
-            operation.done.accept(node.channels.resolve(namespace, reply));
+            operation.done.accept(reply);
         }
         onReplied(operation.number);
     }
@@ -470,7 +444,7 @@ final class SessionPipeline {
 
     private void removeWaiter() {
         if (waiter != null) {
-            node.blocked.remove(node.replica(), waiter);
+            node.blocked.remove(waiter);
             waiter = null;
         }
     }

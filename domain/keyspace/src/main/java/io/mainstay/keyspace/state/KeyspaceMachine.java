@@ -485,10 +485,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public int writtenVersion() {
-        if (!editor.clients.hasLevel6()) {
-            return 1;
-        }
-        return moves.claims.isEmpty() ? 2 : SNAPSHOT_VERSION;
+        return editor.clients.hasLevel6() ? SNAPSHOT_VERSION : 1;
     }
 
     @Override

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /// The replicated state that makes the nodes one server to their clients. Immutable.
 ///
-/// @param predatesRoles whether the keyspace was created below format level 6
+/// @param predatesRoles whether the keyspace was created below format level 6. Unused, but part of
+///     the snapshot, whose digest replicas compare
 /// @param runs the processes that may own subscriptions or tickets, by id
 public record ClusterClients(
         boolean hasLevel6,

@@ -46,7 +46,6 @@ class KeyspaceSimulationTest {
         assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");
         assertThat(failureWith(Bug.IGNORES_NX)).contains("two lock holders");
         assertThat(failureWith(Bug.NO_WAKE_UPS)).contains("blocked clients");
-        assertThat(failureWith(Bug.NO_TICKETS)).contains("lost tasks");
     }
 
     /// No node dies, so no task may be lost.

@@ -39,8 +39,7 @@ final class KeyspaceWorkload implements SimWorkload {
         WRITES_TWICE,
         IGNORES_WATCH,
         IGNORES_NX,
-        NO_WAKE_UPS,
-        NO_TICKETS
+        NO_WAKE_UPS
     }
 
     private final Bug bug;
@@ -248,9 +247,7 @@ final class KeyspaceWorkload implements SimWorkload {
         }
 
         void step() {
-            if (!isWindingDown()
-                    && host.random().nextInt(8) == 0
-                    && (bug == Bug.NO_TICKETS || service.view().clients().hasLevel6())) {
+            if (!isWindingDown() && host.random().nextInt(8) == 0) {
                 tasks.step(host, service, new SessionConnection(this).session);
             }
             if (!isWindingDown() && host.random().nextInt(12) == 0) {
@@ -296,12 +293,6 @@ final class KeyspaceWorkload implements SimWorkload {
         @Override
         public long sharedLimitBytes() {
             return (6L * host.node()) << 20;
-        }
-
-        /// The first part of a run has the behaviour of the previous release.
-        @Override
-        public boolean hasLevel6() {
-            return bug != Bug.NO_TICKETS && appends() > 5;
         }
     }
 

@@ -66,18 +66,8 @@ class SimulatedKeyspaceHost implements KeyspaceHost, KeyGroups {
     }
 
     @Override
-    public boolean isFinalized() {
-        return true;
-    }
-
-    @Override
-    public boolean hasLevel6() {
-        return true;
-    }
-
-    @Override
     public FeatureGate features() {
-        return () -> hasLevel6() ? FormatLevel.NEWEST : FormatLevel.V0_3;
+        return FeatureGate.at(FormatLevel.NEWEST);
     }
 
     @Override

@@ -306,7 +306,7 @@ class ClusterClientEditorTest {
     }
 
     @Test
-    void upgradedKeyspaceKeepsItsRoles() {
+    void upgradedKeyspaceKeepsTheFlagThatItsDigestCovers() {
         call("GET k");
         assertThat(machine.frozenState().clients().predatesRoles()).isTrue();
     }

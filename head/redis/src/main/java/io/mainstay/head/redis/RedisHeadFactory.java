@@ -81,7 +81,7 @@ public final class RedisHeadFactory implements HeadFactory {
                         MASTER_ROLE,
                         "auto",
                         List.of("auto", "one-node", "every-node"),
-                        "Which nodes report the role master. auto means one-node, but every-node if release 0.3 has created the keyspace. All nodes accept writes."),
+                        "Which nodes report the role master. auto means one-node. All nodes accept writes."),
                 Setting.of(
                         Setting.Type.LIST,
                         MASTER_NAMES,

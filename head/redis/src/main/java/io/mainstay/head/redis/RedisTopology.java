@@ -121,7 +121,6 @@ final class RedisTopology {
     boolean isMaster() {
         List<Listener> nodes = cluster.listeners(RedisHeadFactory.PORT.id());
         return masterRole.equals("every-node")
-                || (masterRole.equals("auto") && keyspace.predatesRoles())
                 || nodes.isEmpty()
                 || (masterAmong(nodes) instanceof Listener master && master.node() == self());
     }
