@@ -126,9 +126,7 @@ public final class ConfigurationDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         NodeServices services = context.services();
-        var cluster =
-                new DocumentService.Cluster(
-                        services.get(PeerRpc.class), this::isFinalized, this::nodeName);
+        var cluster = new DocumentService.Cluster(services.get(PeerRpc.class), this::nodeName);
         service =
                 new DocumentService(
                         groups.group(GROUP),
@@ -177,10 +175,6 @@ public final class ConfigurationDomain implements Domain {
                 new DocumentPermissions(values.list(APPLICATION_GROUPS.key())));
     }
 
-    private boolean isFinalized() {
-        return context.placement().placement().level() >= DocumentCommand.LEVEL;
-    }
-
     private String nodeName(int node) {
         var member = context.services().get(ClusterManager.class).members().byNode().get(node);
         return member == null ? "node " + node : member.name();
@@ -189,11 +183,9 @@ public final class ConfigurationDomain implements Domain {
     /// Keeps a revision from before the restore from matching another version in a compare-and-set.
     @Override
     public void afterRestore() throws IOException {
-        if (isFinalized()) {
-            write(
-                    new DocumentCommand.SkipRevisions(),
-                    "advance the revision of documents after the restore");
-        }
+        write(
+                new DocumentCommand.SkipRevisions(),
+                "advance the revision of documents after the restore");
     }
 
     @Override

@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -54,8 +53,7 @@ import java.util.function.Supplier;
 final class DocumentService implements Documents, NacosDefaultIdStore {
     private static final long MAX_PENDING_BYTES = 32L << 20;
 
-    /// @param isFinalized whether all nodes understand documents
-    record Cluster(PeerRpc rpc, BooleanSupplier isFinalized, IntFunction<String> nodeNames) {}
+    record Cluster(PeerRpc rpc, IntFunction<String> nodeNames) {}
 
     /// @param listenerMemory for the estimated heap of this node's listeners
     record Policy(
@@ -274,12 +272,7 @@ final class DocumentService implements Documents, NacosDefaultIdStore {
                     monitor.onWrite(outcome.isApplied());
                     done.accept(outcome);
                 };
-        Result.Rejected<DocumentWrite> rejected =
-                cluster.isFinalized().getAsBoolean()
-                        ? DocumentValidator.check(command)
-                        : new Result.Rejected<>(
-                                Result.Kind.UNAVAILABLE,
-                                "Documents cannot be written until the upgrade is complete: run 'mainstay cluster finalize'");
+        Result.Rejected<DocumentWrite> rejected = DocumentValidator.check(command);
         if (rejected != null) {
             counted.accept(rejected);
             return;

@@ -11,7 +11,6 @@ import io.mainstay.configuration.view.DocumentEntry;
 import io.mainstay.configuration.view.DocumentView;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,16 +56,11 @@ final class ListenerReporter {
     }
 
     void collect(DocumentKey key, Consumer<ListenerReport> done) {
-        if (cluster.isFinalized().getAsBoolean()) {
-            cluster.rpc()
-                    .callAll(
-                            LISTENERS,
-                            key,
-                            all -> done.accept(merge(key, all.byNode(), all.unresponsive())));
-        } else {
-            RpcTransport nodes = cluster.rpc().transport();
-            done.accept(merge(key, Map.of(nodes.self(), local(key)), nodes.others()));
-        }
+        cluster.rpc()
+                .callAll(
+                        LISTENERS,
+                        key,
+                        all -> done.accept(merge(key, all.byNode(), all.unresponsive())));
     }
 
     private NodeListeners local(DocumentKey key) {

@@ -207,11 +207,6 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
     }
 
     @Override
-    public int writtenVersion() {
-        return DocumentSnapshotCodec.versionOf(table.view());
-    }
-
-    @Override
     public long digest() {
         CRC32C crc = new CRC32C();
         snapshot(crc::update);

@@ -43,11 +43,6 @@ final class DocumentSnapshotCodec {
 
     private DocumentSnapshotCodec() {}
 
-    /// Returns the oldest version that can hold the state.
-    static int versionOf(DocumentView view) {
-        return view.nacosDefaultId().equals(NacosDefaultId.UNUSED) ? FIRST_VERSION : VERSION;
-    }
-
     static void write(DocumentView view, SnapshotSink sink) {
         FieldWriter out = new FieldWriter(256).number(view.revision());
         NamespaceTitle.CODEC.writeAll(out, view.titles().values());
@@ -66,9 +61,7 @@ final class DocumentSnapshotCodec {
                                             out.number(past.sequence()), past.version(), sink));
             out.number(entry.createdMs()).number(entry.lastChange());
         }
-        if (versionOf(view) > FIRST_VERSION) {
-            NacosDefaultId.CODEC.write(out, view.nacosDefaultId());
-        }
+        NacosDefaultId.CODEC.write(out, view.nacosDefaultId());
         sink.write(out.finish());
     }
 

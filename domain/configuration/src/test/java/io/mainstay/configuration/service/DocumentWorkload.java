@@ -164,7 +164,7 @@ final class DocumentWorkload implements SimWorkload {
                             machine,
                             host.platform().clock(),
                             new DocumentService.Cluster(
-                                    new PeerRpc(network.link(host)), () -> true, Integer::toString),
+                                    new PeerRpc(network.link(host)), Integer::toString),
                             new DocumentService.Policy(
                                     () -> new StorageBounds(1 << 20, 8_000, 3, Map.of()),
                                     MemoryPool.withLimit(1 << 20),

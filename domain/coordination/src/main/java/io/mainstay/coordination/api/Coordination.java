@@ -81,9 +81,6 @@ public interface Coordination {
             List<ZnodeChange> changes,
             Consumer<WriteOutcome> done);
 
-    /// Returns whether the format level of the cluster allows [ZnodeChange.CheckCreation].
-    boolean canCheckCreation();
-
     /// Stores znodes of another ZooKeeper with their stats, all or none, and raises the zxid above
     /// the source's.
     ///

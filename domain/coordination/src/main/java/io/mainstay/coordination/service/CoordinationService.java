@@ -134,7 +134,6 @@ public final class CoordinationService implements Coordination {
                 new ZnodeWriteService(
                         machine,
                         watches,
-                        group,
                         commands,
                         scope,
                         memory,
@@ -397,11 +396,6 @@ public final class CoordinationService implements Coordination {
     public void heartbeat(long session, Consumer<Boolean> done) {
         sessionTracker.heartbeat(
                 session, liveness -> done.accept(liveness == SessionTracker.Liveness.ALIVE));
-    }
-
-    @Override
-    public boolean canCheckCreation() {
-        return writes.canCheckCreation();
     }
 
     @Override

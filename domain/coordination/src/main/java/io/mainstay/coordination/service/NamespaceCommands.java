@@ -20,7 +20,7 @@ record NamespaceCommands(
         return new NamespaceCommands(other, znodes, locks, counters);
     }
 
-    /// Leaves a command in `default` without a quota unchanged, so that earlier releases read it.
+    /// Leaves a command in `default` without a quota unchanged.
     CoordinationCommand wrap(CoordinationCommand command) {
         long quota =
                 switch (command) {

@@ -16,8 +16,7 @@ import java.util.List;
 /// Charges the growth of znode writes to the memory of all trees. Thread-safe.
 public final class TreeMemoryLimit {
 
-    /// Keeps the snapshot of a tree below 2 GiB, the max of a section before format level 5. Larger
-    /// trees have not been tested at later levels.
+    /// Keeps the snapshot of a tree below 2 GiB. Larger trees have not been tested.
     private static final long MAX_ONE_TREE_BYTES = 1_792L << 20;
 
     private final StoreMemory memory;

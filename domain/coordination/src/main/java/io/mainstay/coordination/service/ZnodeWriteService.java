@@ -17,8 +17,6 @@ import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Clock;
@@ -44,7 +42,6 @@ final class ZnodeWriteService {
 
     private final CoordinationMachine machine;
     private final WatchManager watches;
-    private final RaftGroup group;
     private final CommandWriter<Object> commands;
     private final NamespaceCommands scope;
     private final TreeMemoryLimit memory;
@@ -60,7 +57,6 @@ final class ZnodeWriteService {
     ZnodeWriteService(
             CoordinationMachine machine,
             WatchManager watches,
-            RaftGroup group,
             CommandWriter<Object> commands,
             NamespaceCommands scope,
             TreeMemoryLimit memory,
@@ -68,7 +64,6 @@ final class ZnodeWriteService {
             Clock clock) {
         this.machine = machine;
         this.watches = watches;
-        this.group = group;
         this.commands = commands;
         this.scope = scope;
         this.memory = memory;
@@ -81,7 +76,6 @@ final class ZnodeWriteService {
             ZnodeWriteService base, NamespaceCommands scope, WatchManager watches) {
         this.machine = base.machine;
         this.watches = watches;
-        this.group = base.group;
         this.commands = base.commands;
         this.scope = scope;
         this.memory = base.memory;
@@ -98,10 +92,6 @@ final class ZnodeWriteService {
     /// Leaves a margin, since a command is somewhat larger than its request.
     private static boolean isLarge(int bytes) {
         return bytes > CommandBatcher.MAX_SMALL_COMMAND_BYTES - (32 << 10);
-    }
-
-    boolean canCheckCreation() {
-        return group.acceptsFormatLevel(FormatLevel.V0_4);
     }
 
     private ZnodeTree tree() {
@@ -186,13 +176,8 @@ final class ZnodeWriteService {
     }
 
     private String tooLargeMessage(ByteBuffer command) {
-        return "%,d bytes, above the max of one command (%,d)%s"
-                .formatted(
-                        command.remaining(),
-                        commands.maxCommandBytes(),
-                        group.acceptsLargeCommands()
-                                ? ""
-                                : "; 'mainstay cluster finalize' raises it");
+        return "%,d bytes, above the max of one command (%,d)"
+                .formatted(command.remaining(), commands.maxCommandBytes());
     }
 
     void importZnodes(long sourceZxid, List<ImportedZnode> znodes, Consumer<ImportOutcome> done) {

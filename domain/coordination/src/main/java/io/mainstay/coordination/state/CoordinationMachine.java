@@ -557,11 +557,6 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     }
 
     @Override
-    public int writtenVersion() {
-        return TreeSnapshot.versionFor(base, stored.values());
-    }
-
-    @Override
     public long digest() {
         long digest = base.tree.digest() * 31 + zxid();
         for (SessionState session : sessions.values()) {
@@ -573,7 +568,6 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             }
         }
         digest = (digest * 31 + base.locks.digest()) * 31 + base.filters.digest();
-        // Without other namespaces, the digest equals that of earlier releases.
         for (NamespaceState state : stored.values()) {
             digest = digest * 31 + state.digest();
         }

@@ -47,14 +47,6 @@ final class TreeSnapshot {
 
     private TreeSnapshot() {}
 
-    /// Returns the oldest version that holds this state.
-    static int versionFor(NamespaceState base, Collection<NamespaceState> others) {
-        if (!others.isEmpty()) {
-            return VERSION;
-        }
-        return base.filters.isEmpty() ? WITHOUT_FILTERS : WITHOUT_NAMESPACES;
-    }
-
     /// Serializes the mutable state now and the immutable tree later. Sessions and locks are small
     /// compared with the tree.
     static FrozenState freeze(
@@ -70,28 +62,24 @@ final class TreeSnapshot {
                     .number(session.generation);
         }
         List<FrozenState> parts = new ArrayList<>();
-        parts.add(freeze(out, base, versionFor(base, others) > WITHOUT_FILTERS));
-        if (!others.isEmpty()) {
-            ByteBuffer count = new FieldWriter(8).number(others.size()).finish();
-            parts.add(sink -> sink.write(count.duplicate()));
-            Map<String, List<SessionState>> byNamespace =
-                    sessions.stream().collect(Collectors.groupingBy(session -> session.namespace));
-            for (NamespaceState state : others) {
-                List<SessionState> own = byNamespace.getOrDefault(state.name(), List.of());
-                FieldWriter header = new FieldWriter(256).text(state.name()).number(own.size());
-                own.forEach(session -> header.number(session.id));
-                parts.add(freeze(header, state, true));
-            }
+        parts.add(freeze(out, base));
+        ByteBuffer count = new FieldWriter(8).number(others.size()).finish();
+        parts.add(sink -> sink.write(count.duplicate()));
+        Map<String, List<SessionState>> byNamespace =
+                sessions.stream().collect(Collectors.groupingBy(session -> session.namespace));
+        for (NamespaceState state : others) {
+            List<SessionState> own = byNamespace.getOrDefault(state.name(), List.of());
+            FieldWriter header = new FieldWriter(256).text(state.name()).number(own.size());
+            own.forEach(session -> header.number(session.id));
+            parts.add(freeze(header, state));
         }
         return sink -> parts.forEach(part -> part.snapshot(sink));
     }
 
     /// Appends the contents of one namespace to `out`.
-    private static FrozenState freeze(FieldWriter out, NamespaceState state, boolean withFilters) {
+    private static FrozenState freeze(FieldWriter out, NamespaceState state) {
         state.locks.write(out);
-        if (withFilters) {
-            state.filters.write(out);
-        }
+        state.filters.write(out);
         ZnodeTree tree = state.tree;
         ByteBuffer header = out.number(tree.count()).finish();
         return sink -> {

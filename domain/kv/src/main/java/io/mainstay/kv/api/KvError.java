@@ -11,9 +11,7 @@ public enum KvError implements Result.Reason {
     FUTURE_REVISION(Result.Kind.CONFLICT),
     TOO_LARGE(Result.Kind.INVALID),
     NO_SPACE(Result.Kind.LIMIT),
-    QUOTA_EXCEEDED(Result.Kind.LIMIT),
-    /// A node of the cluster may still run a release without these stores.
-    NOT_FINALIZED(Result.Kind.UNAVAILABLE);
+    QUOTA_EXCEEDED(Result.Kind.LIMIT);
 
     private final Result.Kind kind;
 

@@ -139,14 +139,12 @@ public final class KvDomain implements Domain {
     /// Keeps revisions, which clients use as fencing tokens, from being issued twice.
     @Override
     public void afterRestore() throws IOException {
-        if (service().isFinalized()) {
-            CompletableFuture<Result<?>> result = new CompletableFuture<>();
-            service().submit(new KvCommand.SkipRevisions(), true, result::complete);
-            if (!result.join().isApplied()) {
-                throw new IOException(
-                        "cannot advance the revisions of keys after the restore: "
-                                + result.join().message());
-            }
+        CompletableFuture<Result<?>> result = new CompletableFuture<>();
+        service().submit(new KvCommand.SkipRevisions(), true, result::complete);
+        if (!result.join().isApplied()) {
+            throw new IOException(
+                    "cannot advance the revisions of keys after the restore: "
+                            + result.join().message());
         }
     }
 

@@ -119,11 +119,7 @@ public final class KvService implements KvStores {
 
     @Override
     public void removeNamespace(String namespace, Consumer<Result<?>> done) {
-        if (isFinalized()) {
-            submit(new KvCommand.RemoveNamespace(namespace), true, done);
-        } else {
-            done.accept(Result.DONE);
-        }
+        submit(new KvCommand.RemoveNamespace(namespace), true, done);
     }
 
     void enforce(NamespaceQuota newQuota) {
@@ -158,10 +154,6 @@ public final class KvService implements KvStores {
 
     long newLeaseId() {
         return platform.random().nextLong(1, Long.MAX_VALUE);
-    }
-
-    boolean isFinalized() {
-        return group.acceptsFormatLevel(MachineId.KV.since());
     }
 
     void read(Consumer<Result<KvState>> done) {
@@ -201,12 +193,7 @@ public final class KvService implements KvStores {
 
     void submit(KvCommand command, boolean freesSpace, Consumer<Result<?>> done) {
         EncodedCommand encoded = EncodedCommand.of(KvCommand.CODEC, command, freesSpace);
-        if (!isFinalized()) {
-            done.accept(
-                    new Result.Rejected<>(
-                            KvError.NOT_FINALIZED,
-                            "Keys cannot be written until the upgrade is complete: run 'mainstay cluster finalize'"));
-        } else if (encoded.bytes().remaining() > writer.maxCommandBytes()) {
+        if (encoded.bytes().remaining() > writer.maxCommandBytes()) {
             done.accept(
                     new Result.Rejected<>(
                             KvError.TOO_LARGE,

@@ -78,8 +78,6 @@ public final class EtcdErrors {
                 case NO_SPACE -> of(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
                 case QUOTA_EXCEEDED ->
                         Status.RESOURCE_EXHAUSTED.withDescription(rejected.message());
-                case NOT_FINALIZED ->
-                        Status.FAILED_PRECONDITION.withDescription(rejected.message());
             };
         }
         Status code =

@@ -275,14 +275,7 @@ final class ZnodeCalls {
             long czxid,
             List<ZnodeChange> changes) {
         if (czxid != ANY_CZXID) {
-            if (coordination.canCheckCreation()) {
-                changes.addFirst(new ZnodeChange.CheckCreation(path, czxid));
-            } else if (coordination.tree().find(path) instanceof Znode node
-                    && node.czxid() != czxid) {
-                // Nodes of the previous release cannot apply the check, so a read stands in for it.
-                respondRecreated(request, path);
-                return;
-            }
+            changes.addFirst(new ZnodeChange.CheckCreation(path, czxid));
         }
         write(request, coordination, path, changes);
     }

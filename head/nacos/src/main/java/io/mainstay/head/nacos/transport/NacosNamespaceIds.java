@@ -135,7 +135,7 @@ public final class NacosNamespaceIds {
         return hasUnrecordedUse && current().equals(NacosDefaultId.UNUSED);
     }
 
-    /// Retries recording a use, as after a failover or an upgrade. Call it periodically.
+    /// Retries recording a use, as after a failover. Call it periodically.
     public void tick() {
         if (hasUnrecordedUse()) {
             onDefaultNamespaceUsed(NamespaceName.DEFAULT);
