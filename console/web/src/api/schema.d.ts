@@ -19,8 +19,8 @@ export type Status = "UP" | "DOWN" | "STARTING" | "OUT_OF_SERVICE" | "UNKNOWN";
  */
 export type Port = "eureka" | "grpc" | "http" | "zookeeper";
 /**
- * The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace, and is
- * possible once an upgrade to 0.3.0 is finalized. A bound user's home must be `default` or one of its namespaces.
+ * The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace.
+ * A bound user's home must be `default` or one of its namespaces.
  *
  */
 export type Home = string;
@@ -769,7 +769,7 @@ export interface ClusterNode {
    */
   queueVotes: number;
   /**
-   * Size of the live messages and snapshots of the node's replicas. Absent while the node is down, and for other nodes below format level 5; so are the next two fields.
+   * Size of the live messages and snapshots of the node's replicas. Absent while the node is down; so are the next two fields.
    */
   bytes?: number;
   /**
@@ -863,7 +863,7 @@ export interface ClusterGroup {
    */
   underReplicated: boolean;
   /**
-   * The replication factor of a data group, from format level 5.
+   * The replication factor of a data group.
    */
   factor?: number;
   /**

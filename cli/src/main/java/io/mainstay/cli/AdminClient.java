@@ -79,27 +79,10 @@ public final class AdminClient {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /// Adds the query parameter `namespace` to all later requests. Fails if the node is too old to
-    /// know it, because that node would act on `default`.
+    /// Adds the query parameter `namespace` to all later requests.
     ///
     /// @param selected null for the user's home
     void selectNamespace(@Nullable String selected) {
-        if (selected != null && !selected.equals("default")) {
-            try {
-                get("/namespaces?page=1&pageSize=1");
-            } catch (CliException failure) {
-                if (failure.exitCode() == ExitCode.NOT_FOUND) {
-                    throw new CliException(
-                            ExitCode.FAILED,
-                            "--namespace needs a node of release 0.3.0 or later",
-                            failure);
-                }
-                // An open port may serve the command itself without credentials.
-                if (failure.exitCode() != ExitCode.AUTH) {
-                    throw failure;
-                }
-            }
-        }
         namespace = selected;
     }
 

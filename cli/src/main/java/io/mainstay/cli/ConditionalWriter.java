@@ -7,9 +7,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /// Creates or updates one resource of the admin API without overwriting a concurrent change.
-///
-/// A 0.3.0 node sends no `ETag` and ignores the conditions of most writes. There, only the read before
-/// the write protects the resource.
 public final class ConditionalWriter {
 
     private static final int MAX_ATTEMPTS = 20;
@@ -32,29 +29,8 @@ public final class ConditionalWriter {
         this.read = read;
     }
 
-    /// For a resource that every release returns for a GET of its path.
     public static ConditionalWriter of(AdminClient client, String path) {
         return new ConditionalWriter(client, path, () -> client.getVersioned(path));
-    }
-
-    /// For a resource that a 0.3.0 node only lists.
-    ///
-    /// @param findInList fails with [ExitCode#NOT_FOUND] if the resource does not exist
-    public static ConditionalWriter of(
-            AdminClient client, String path, Supplier<Object> findInList) {
-        return new ConditionalWriter(
-                client,
-                path,
-                () -> {
-                    try {
-                        return client.getVersioned(path);
-                    } catch (CliException failure) {
-                        if (!failure.errorCode().equals("method")) {
-                            throw failure;
-                        }
-                        return new AdminClient.Versioned(findInList.get(), null);
-                    }
-                });
     }
 
     /// For a resource whose new body does not depend on the old one, so that it only has to exist.
@@ -64,17 +40,6 @@ public final class ConditionalWriter {
             AdminClient client, String path, Supplier<@Nullable Object> find) {
         return new ConditionalWriter(
                 client, path, () -> new AdminClient.Versioned(find.get(), null));
-    }
-
-    /// Fails with [ExitCode#CONFLICT] if the resource exists.
-    ///
-    /// @param description names the resource in the error
-    /// @param alternative the command that changes the existing resource
-    public @Nullable Object create(Object body, String description, String alternative) {
-        if (readIfPresent() != null) {
-            throw Existence.conflict(description, alternative);
-        }
-        return client.create(path, body, description, alternative);
     }
 
     /// Reads, merges and writes the resource, and starts over if it has changed in between. Fails with

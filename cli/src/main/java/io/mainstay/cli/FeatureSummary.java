@@ -11,7 +11,7 @@ final class FeatureSummary {
         this.overview = overview;
     }
 
-    /// Omits the features that the node does not report, as one of an earlier release.
+    /// Omits the features that the node does not report.
     static TextTable of(@Nullable Object overview) {
         return new FeatureSummary(overview).build();
     }

@@ -4,8 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// The health of a node, parsed from the admin API's overview response. For a node that reports no
-/// health state, it is derived from the raft group roles.
+/// The health of a node, parsed from the admin API's overview response.
 ///
 /// @param state `HEALTHY`, `DEGRADED` or `NOT_SERVING`
 record HealthSummary(String state, List<Problem> problems) {
@@ -15,29 +14,20 @@ record HealthSummary(String state, List<Problem> problems) {
     record Problem(String problem, String advice) {}
 
     static HealthSummary of(@Nullable Object overview) {
-        if (CliJson.at(overview, "health.state") instanceof String state) {
-            return new HealthSummary(
-                    state,
-                    CliJson.list(CliJson.at(overview, "health.problems"), "").stream()
-                            .map(
-                                    one ->
-                                            new Problem(
-                                                    TextTable.printableMessage(
-                                                            CliJson.member(one, "problem")),
-                                                    TextTable.printableMessage(
-                                                            CliJson.member(one, "advice"))))
-                            .toList());
+        if (!(CliJson.at(overview, "health.state") instanceof String state)) {
+            throw new CliException(ExitCode.FAILED, "unexpected response: it has no health state");
         }
-        boolean allLeaders =
-                CliJson.list(overview, "groups").stream()
-                        .allMatch(group -> "LEADER".equals(CliJson.member(group, "role")));
-        return allLeaders
-                ? new HealthSummary("HEALTHY", List.of())
-                : new HealthSummary(
-                        "NOT_SERVING",
-                        List.of(
-                                new Problem(
-                                        "A raft group is unavailable", "Check the node's log.")));
+        return new HealthSummary(
+                state,
+                CliJson.list(CliJson.at(overview, "health.problems"), "").stream()
+                        .map(
+                                one ->
+                                        new Problem(
+                                                TextTable.printableMessage(
+                                                        CliJson.member(one, "problem")),
+                                                TextTable.printableMessage(
+                                                        CliJson.member(one, "advice"))))
+                        .toList());
     }
 
     boolean isHealthy() {

@@ -42,19 +42,6 @@ public final class UpdateSupport {
         return given != null ? given : CliJson.member(current, field);
     }
 
-    /// Returns a field of `current` that older nodes do not return. Fails if it is absent, because
-    /// writing the resource back would reset it.
-    public static Object requireCurrent(@Nullable Object current, String field) {
-        Object value = CliJson.member(current, field);
-        if (value == null) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "nothing was updated: the node does not return '%s', so its value would be lost. Upgrade the node to 0.3.0 or later"
-                            .formatted(field));
-        }
-        return value;
-    }
-
     /// Returns the map in a field of `current`, without the keys of `--unset` and with the entries
     /// of `set`. Unsetting an absent key is an error, so that a mistyped key is noticed.
     public static Map<Object, Object> mergeEntries(

@@ -17,7 +17,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,7 +28,6 @@ class ConditionalWriterTest {
 
     private static final Response WRITTEN = new Response(200, "", "{}");
     private static final Response CHANGED = new Response(412, "", "{\"code\":\"changed\"}");
-    private static final Response NO_GET_ROUTE = new Response(405, "", "{\"code\":\"method\"}");
 
     private final Queue<Response> responses = new ConcurrentLinkedQueue<>();
     private final List<String> writes = new CopyOnWriteArrayList<>();
@@ -44,9 +42,7 @@ class ConditionalWriterTest {
         URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
         writer =
                 ConditionalWriter.of(
-                        new AdminClient(url, null, null, Duration.ofMinutes(1)),
-                        "/jobs/j",
-                        () -> Map.of("from", "list"));
+                        new AdminClient(url, null, null, Duration.ofMinutes(1)), "/jobs/j");
     }
 
     @AfterEach
@@ -97,23 +93,5 @@ class ConditionalWriterTest {
                         CliException.class,
                         failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.CONFLICT));
         assertThat(writes).hasSize(20);
-    }
-
-    @Test
-    void updateReadsTheListOfAnOlderNode() {
-        responses.addAll(List.of(NO_GET_ROUTE, WRITTEN));
-
-        writer.update(current -> current);
-
-        assertThat(writes).containsExactly("* {\"from\":\"list\"}");
-    }
-
-    @Test
-    void createReplacesNothingOnAnOlderNode() {
-        responses.add(NO_GET_ROUTE);
-
-        assertThatThrownBy(() -> writer.create(Map.of(), "job j", "job update"))
-                .hasMessageContaining("job j already exists");
-        assertThat(writes).isEmpty();
     }
 }

@@ -285,14 +285,9 @@ class MessagingCommandsTest {
 
     @Test
     void resourceWithoutItsOwnEndpointIsFoundInTheList() {
-        defaultResponse =
-                "{\"items\":[{\"name\":\"a\",\"user\":\"ann\",\"operator\":false,\"read\":\".*\"},{\"name\":\"b\"}]}";
-        assertThat(run("vhost show a")).isZero();
-        assertThat(run("policy show a")).isZero();
-        assertThat(run("permission show ann")).isZero();
-        assertThat(run("vhost show c")).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(run("policy show a --operator")).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(run("permission show bob")).isEqualTo(ExitCode.NOT_FOUND);
+        defaultResponse = "{\"items\":[{\"name\":\"a\"},{\"name\":\"b\"}]}";
+        assertThat(run("jms xa show a")).isZero();
+        assertThat(run("jms xa show c")).isEqualTo(ExitCode.NOT_FOUND);
     }
 
     @Test

@@ -141,14 +141,14 @@ class MoveReplicasCommandTest {
     @Test
     void reportsPlannedAndRejectedMoves() {
         responses.add(PLAN);
-        assertThat(run("move-copies", "--dry-run")).isZero();
+        assertThat(run("move-replicas", "--dry-run")).isZero();
         assertThat(out.toString()).containsPattern("one +yes +1 MiB");
         responses.add("{\"objection\":\"Not now.\",\"moves\":[]}");
-        assertThat(run("move-copies")).isEqualTo(ExitCode.CONFLICT);
+        assertThat(run("move-replicas")).isEqualTo(ExitCode.CONFLICT);
         assertThat(err.toString()).contains("Not now.");
         responses.add("{\"objection\":\"\",\"moves\":[],\"nodes\":[]}");
-        assertThat(run("move-copies")).isZero();
+        assertThat(run("move-replicas")).isZero();
         assertThat(out.toString()).contains("Replica placement is balanced");
-        assertThat(run("move-copies", "--undo")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("move-replicas", "--undo")).isEqualTo(ExitCode.USAGE);
     }
 }

@@ -45,18 +45,6 @@ class StatusCommandTest {
     }
 
     @Test
-    void healthOfAnOlderNodeIsDerivedFromItsRaftGroups() {
-        assertThat(
-                        HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"LEADER\"}]}"))
-                                .isHealthy())
-                .isTrue();
-        assertThat(
-                        HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"FENCED\"}]}"))
-                                .isServing())
-                .isFalse();
-    }
-
-    @Test
     void unauthenticatedListenersAreAlwaysReported() {
         assertThat(
                         StatusCommand.openPorts(
@@ -67,8 +55,6 @@ class StatusCommandTest {
                                         """)))
                 .startsWith("Open to everybody on this machine: eureka, http.");
         assertThat(StatusCommand.openPorts(CliJson.parse("{\"access\":{\"eureka\":\"users\"}}")))
-                .isEmpty();
-        assertThat(StatusCommand.openPorts(CliJson.parse("{\"node\":\"of an older release\"}")))
                 .isEmpty();
     }
 

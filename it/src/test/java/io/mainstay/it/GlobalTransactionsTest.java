@@ -280,7 +280,7 @@ class GlobalTransactionsTest {
                 "it in the list",
                 TIMEOUT,
                 () ->
-                        program.run("transaction", "list", "--held-up")
+                        program.run("transaction", "list", "--stalled")
                                 .out()
                                 .matches(
                                         "(?s).*stuck +saga .*responded with HTTP 500: said 500.*"));

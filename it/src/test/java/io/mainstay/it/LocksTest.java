@@ -215,10 +215,10 @@ class LocksTest {
             assertThat(one.count("orders", 5)).isEqualTo(5);
             assertThat(two.take("orders", -4, 0)).hasValue(1);
             assertThat(one.take("orders", -4, 0)).isEmpty();
-            one.remember("products", 1_000, List.of("47 11", "\u00e4"));
-            assertThat(two.mayKnow("products", "47 11")).isTrue();
-            assertThat(two.mayKnow("products", "\u00e4")).isTrue();
-            assertThat(two.mayKnow("products", "4712")).isFalse();
+            one.addToFilter("products", 1_000, List.of("47 11", "\u00e4"));
+            assertThat(two.mightContain("products", "47 11")).isTrue();
+            assertThat(two.mightContain("products", "\u00e4")).isTrue();
+            assertThat(two.mightContain("products", "4712")).isFalse();
         }
     }
 

@@ -165,13 +165,4 @@ class CommandConventionsTest {
                                         .as(path)
                                         .doesNotContain("--ca=FILE", "--server=SERVER"));
     }
-
-    @Test
-    void helpShowsTheStandardNameFirst() {
-        Map<String, CommandLine> commands = commands(program());
-        assertThat(commands.get("cluster").getUsageMessage(Ansi.OFF))
-                .contains("move-replicas, move-copies");
-        assertThat(commands.get("transaction list").getUsageMessage(Ansi.OFF))
-                .contains("[--stalled]", "--stalled, --held-up");
-    }
 }

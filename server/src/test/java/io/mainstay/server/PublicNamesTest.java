@@ -16,26 +16,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Checks that every released command, flag, key, route, JSON field and client member still exists.
+/// Checks that the last release's commands, flags, keys, routes, JSON fields and client members still
+/// exist. Hidden commands and flags are not documented, and may change.
 ///
-/// New names are allowed. A release adds them to the list with `-Dmainstay.record-release=true`.
+/// New names are allowed. A release replaces the list with `-Dmainstay.record-release=true`.
 /// `ReleasedDataTest` checks metrics and responses, which need a running node.
 class PublicNamesTest {
 
     private static final Path RELEASED = Path.of("src/test/public-names.txt");
 
     @Test
-    void everyReleasedNameStillExists() throws IOException {
+    void documentedNamesOfTheLastReleaseStillExist() throws IOException {
         Set<String> present = presentNames();
-        Set<String> released = new TreeSet<>(Files.readAllLines(RELEASED));
         if (Boolean.getBoolean("mainstay.record-release")) {
-            released.addAll(present);
-            Files.write(RELEASED, released);
+            Files.write(RELEASED, present);
         }
+        Set<String> released = new TreeSet<>(Files.readAllLines(RELEASED));
         assertThat(released.stream().map(name -> name.substring(0, name.indexOf(' '))).distinct())
                 .containsExactly("command", "java", "key", "proto", "route", "variable");
         released.removeAll(present);
-        assertThat(released).as("released names that are gone; keep each as an alias").isEmpty();
+        assertThat(released).as("documented names of the last release that are gone").isEmpty();
     }
 
     private static Set<String> presentNames() throws IOException {
@@ -68,9 +68,12 @@ class PublicNamesTest {
     }
 
     private static void addCommand(String name, CommandLine command, Set<String> names) {
+        if (command.getCommandSpec().usageMessage().hidden()) {
+            return;
+        }
         names.add(name);
-        command.getCommandSpec()
-                .options()
+        command.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
                 .forEach(
                         option ->
                                 List.of(option.names())

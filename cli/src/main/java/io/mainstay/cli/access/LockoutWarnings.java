@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 
@@ -84,16 +83,7 @@ public final class LockoutWarnings {
     /// Returns the effect of adding a user whose role is not CLIENT. That closes all listeners except
     /// those opened explicitly.
     public static Lockout forNewUser(AdminClient client) {
-        Object response;
-        try {
-            response = client.get(ACCESS_PATH);
-        } catch (CliException failure) {
-            if (failure.exitCode() == ExitCode.NOT_FOUND) {
-                // An older node has no such endpoint: its first user closes all listeners.
-                return Lockout.NONE;
-            }
-            throw failure;
-        }
+        Object response = client.get(ACCESS_PATH);
         List<String> closing = new ArrayList<>();
         List<String> withoutLogin = new ArrayList<>();
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
@@ -161,8 +151,7 @@ public final class LockoutWarnings {
             if (port == null || !isIncluded.test(one)) {
                 continue;
             }
-            // A node before 0.4.0 names only the port.
-            Object protocol = Objects.requireNonNullElse(CliJson.member(one, "protocol"), port);
+            Object protocol = String.valueOf(CliJson.member(one, "protocol"));
             // Untrusted clients choose these names.
             String name = TextTable.text(CliJson.member(one, "name"));
             byProtocol

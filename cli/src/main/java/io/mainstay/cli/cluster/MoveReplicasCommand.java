@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 /// `mainstay cluster move-replicas`
 @Command(
         name = "move-replicas",
-        aliases = "move-copies",
         description = {
             "Moves all replicas of queues, topics and transactions off a node, which stays in the cluster and gets none until --undo. Each replica is kept until its successor has caught up. For clusters of more than three nodes.",
             "Without a node, evens out the placement, which is needed only if cluster.auto-balance is false. Shows the progress. The move continues if this command is interrupted."

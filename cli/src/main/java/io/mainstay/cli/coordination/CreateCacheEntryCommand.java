@@ -1,7 +1,6 @@
 package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ConditionalWriter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +16,6 @@ final class CreateCacheEntryCommand extends SetCacheEntryCommand {
 
     @Override
     @Nullable Object write(AdminClient client, Object body) {
-        return ConditionalWriter.of(client, path()).create(body, description(), "cache update");
+        return client.create(path(), body, description(), "cache update");
     }
 }

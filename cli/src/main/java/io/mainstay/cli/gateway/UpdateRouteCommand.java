@@ -103,10 +103,8 @@ final class UpdateRouteCommand extends AdminCommand {
                         ? RouteClauses.copy(current, RouteClauses.FILTERS)
                         : filters);
         body.put("metadata", UpdateSupport.mergeEntries(current, "metadata", metadata, unset));
-        // Release 0.2.0 reports no revision.
         Object revision = CliJson.member(current, "revision");
-        Object response =
-                client.put(revision == null ? path : path + "?ifRevision=" + revision, body);
+        Object response = client.put(path + "?ifRevision=" + revision, body);
         printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }

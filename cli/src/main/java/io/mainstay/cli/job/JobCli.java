@@ -21,8 +21,7 @@ import java.util.List;
         footer = {"  mainstay job create nightly-report '30 3 * * *' lb://reports/nightly"})
 public final class JobCli extends CommandGroup {
 
-    private static final Resource JOB =
-            Resource.named("job", "/jobs", Scope.NAMESPACE, "JOB").foundInList();
+    private static final Resource JOB = Resource.named("job", "/jobs", Scope.NAMESPACE, "JOB");
 
     private static final List<FieldOption> FIELDS =
             List.of(

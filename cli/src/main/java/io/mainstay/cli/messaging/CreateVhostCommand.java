@@ -1,10 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
@@ -52,17 +50,9 @@ class CreateVhostCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         String path = "/messaging/vhosts/" + AdminClient.encodeSegment(name);
-        Object response =
-                write(ConditionalWriter.of(client, path, () -> findInList(client)), this::merge);
+        Object response = write(ConditionalWriter.of(client, path), this::merge);
         printResult(response, "virtual host " + name + " " + outcome());
         return ExitCode.OK;
-    }
-
-    private Object findInList(AdminClient client) {
-        return ListItemFinder.find(
-                client.get("/messaging/vhosts"),
-                "virtual host " + name,
-                item -> name.equals(CliJson.member(item, "name")));
     }
 
     /// The admin API clears a description that the request omits.

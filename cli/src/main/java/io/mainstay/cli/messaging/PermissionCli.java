@@ -23,11 +23,10 @@ public final class PermissionCli extends CommandGroup {
 
     private static final Resource PERMISSION =
             Resource.keyed(
-                            "permissions of user {user} in virtual host {vhost}",
-                            "/messaging/permissions",
-                            Scope.VHOST,
-                            new Key("USER", "user", "Name of the user."))
-                    .foundInList();
+                    "permissions of user {user} in virtual host {vhost}",
+                    "/messaging/permissions",
+                    Scope.VHOST,
+                    new Key("USER", "user", "Name of the user."));
 
     private static final List<FieldOption> FIELDS =
             List.of(

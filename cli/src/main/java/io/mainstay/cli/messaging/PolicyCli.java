@@ -22,11 +22,10 @@ public final class PolicyCli extends CommandGroup {
 
     private static final Resource POLICY =
             Resource.keyed(
-                            "{operator}policy {name}",
-                            "/messaging/policies",
-                            Scope.VHOST,
-                            new Key("POLICY", "name", "Name of the policy."))
-                    .foundInList();
+                    "{operator}policy {name}",
+                    "/messaging/policies",
+                    Scope.VHOST,
+                    new Key("POLICY", "name", "Name of the policy."));
 
     @Override
     protected List<Subcommand> subcommands() {

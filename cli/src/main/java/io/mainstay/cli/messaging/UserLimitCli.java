@@ -22,12 +22,11 @@ public final class UserLimitCli extends CommandGroup {
 
     private static final Resource LIMIT =
             Resource.keyed(
-                            "limit {limit} of {user}",
-                            "/messaging/user-limits",
-                            Scope.CLUSTER,
-                            new Key("USER", "user", "Name of the user."),
-                            new Key("LIMIT", "limit", "max-connections or max-channels."))
-                    .foundInList();
+                    "limit {limit} of {user}",
+                    "/messaging/user-limits",
+                    Scope.CLUSTER,
+                    new Key("USER", "user", "Name of the user."),
+                    new Key("LIMIT", "limit", "max-connections or max-channels."));
 
     private static final List<FieldOption> FIELDS =
             List.of(FieldOption.parameter("MAX", "most", Integer.class, "The maximum, 0 or more."));

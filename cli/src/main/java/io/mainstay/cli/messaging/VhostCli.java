@@ -19,8 +19,7 @@ import java.util.List;
 public final class VhostCli extends CommandGroup {
 
     private static final Resource VHOST =
-            Resource.named("virtual host", "/messaging/vhosts", Scope.ALL_VHOSTS, "VHOST")
-                    .foundInList();
+            Resource.named("virtual host", "/messaging/vhosts", Scope.ALL_VHOSTS, "VHOST");
 
     @Override
     protected List<Subcommand> subcommands() {

@@ -22,12 +22,11 @@ public final class VhostLimitCli extends CommandGroup {
 
     private static final Resource LIMIT =
             Resource.keyed(
-                            "limit {limit} of {vhost}",
-                            "/messaging/vhost-limits",
-                            Scope.CLUSTER,
-                            new Key("VHOST", "vhost", "Name of the virtual host."),
-                            new Key("LIMIT", "limit", "max-connections or max-queues."))
-                    .foundInList();
+                    "limit {limit} of {vhost}",
+                    "/messaging/vhost-limits",
+                    Scope.CLUSTER,
+                    new Key("VHOST", "vhost", "Name of the virtual host."),
+                    new Key("LIMIT", "limit", "max-connections or max-queues."));
 
     private static final List<FieldOption> FIELDS =
             List.of(FieldOption.parameter("MAX", "most", Integer.class, "The maximum, 0 or more."));

@@ -1,7 +1,6 @@
 package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ConditionalWriter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +17,6 @@ final class CreateInstanceCommand extends RegisterInstanceCommand {
 
     @Override
     @Nullable Object write(AdminClient client, Object body) {
-        return ConditionalWriter.of(client, path()).create(body, description(), "registry update");
+        return client.create(path(), body, description(), "registry update");
     }
 }

@@ -149,7 +149,7 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
                 "leaseDurationMs",
                 UpdateSupport.givenOrCurrent(leaseMs, current, "leaseDurationMs"));
         for (String field : List.of("vip", "secureVip", "labels", "attributes")) {
-            body.put(field, UpdateSupport.requireCurrent(current, field));
+            body.put(field, CliJson.member(current, field));
         }
         return body;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param subject names one resource in messages, such as `virtual host {name}`
 /// @param path the path of the list, below `/api/v1`. For that of one resource, each key replaces a
 ///     `{}` or is appended.
-/// @param isFoundInList whether a supported release has no route to get one resource
+/// @param isFoundInList whether the admin API has no route to get one resource
 public record Resource(
         String subject, String path, Scope scope, List<Key> keys, boolean isFoundInList) {
 

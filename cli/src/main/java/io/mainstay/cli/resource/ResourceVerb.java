@@ -196,7 +196,7 @@ public abstract class ResourceVerb extends AdminCommand implements Subcommand {
     }
 
     final ConditionalWriter writer(AdminClient client) {
-        return ConditionalWriter.of(client, itemPath(), () -> findInList(client));
+        return ConditionalWriter.of(client, itemPath());
     }
 
     private Object findInList(AdminClient client) {

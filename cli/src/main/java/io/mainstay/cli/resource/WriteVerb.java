@@ -69,7 +69,9 @@ public final class WriteVerb extends ResourceVerb {
         Object body = body();
         Object response =
                 switch (mode) {
-                    case IF_ABSENT -> create(client, body);
+                    case IF_ABSENT ->
+                            client.create(
+                                    itemPath(), body, expand(resource.subject()), updateCommand());
                     case IF_PRESENT -> {
                         requireAny(fields);
                         yield ConditionalWriter.inAnyVersion(client, itemPath(), () -> find(client))
@@ -98,14 +100,6 @@ public final class WriteVerb extends ResourceVerb {
             body.put(path[0], value);
         }
         return body;
-    }
-
-    private @Nullable Object create(AdminClient client, Object body) {
-        String subject = expand(resource.subject());
-        // A release that only lists the resource ignores the condition, so the writer reads first.
-        return resource.isFoundInList()
-                ? writer(client).create(body, subject, updateCommand())
-                : client.create(itemPath(), body, subject, updateCommand());
     }
 
     private String updateCommand() {

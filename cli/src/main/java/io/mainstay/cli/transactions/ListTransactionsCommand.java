@@ -35,7 +35,7 @@ final class ListTransactionsCommand extends AdminCommand {
     private boolean open;
 
     @Option(
-            names = {"--stalled", "--held-up"},
+            names = "--stalled",
             description = "Only stalled transactions: a branch call had no result.")
     private boolean stalled;
 

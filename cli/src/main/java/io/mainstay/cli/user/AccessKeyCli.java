@@ -22,14 +22,10 @@ final class AccessKeyCli extends CommandGroup {
 
     private static final Resource KEY =
             Resource.keyed(
-                            "access key {id}",
-                            "/access-keys",
-                            Scope.CLUSTER,
-                            new Key(
-                                    "KEY",
-                                    "id",
-                                    "The access key, which clients send as their name."))
-                    .foundInList();
+                    "access key {id}",
+                    "/access-keys",
+                    Scope.CLUSTER,
+                    new Key("KEY", "id", "The access key, which clients send as their name."));
 
     @Override
     protected List<Subcommand> subcommands() {

@@ -1,8 +1,6 @@
 package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.CliJson;
-import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.SecretFileReader;
 
 import org.jspecify.annotations.Nullable;
@@ -17,13 +15,6 @@ abstract class AccessKeyCommand extends UserAdminCommand {
 
     static String keyPath(String id) {
         return KEYS_PATH + "/" + AdminClient.encodeSegment(id);
-    }
-
-    static Object findKey(AdminClient client, String id) {
-        return ListItemFinder.find(
-                client.get(KEYS_PATH),
-                "access key " + id,
-                key -> id.equals(CliJson.member(key, "id")));
     }
 
     Map<String, String> requestBody(String user, @Nullable Path secretFile) {

@@ -38,7 +38,7 @@ final class UpdateAccessKeyCommand extends AccessKeyCommand {
     @Override
     protected int run(AdminClient client) {
         Object response =
-                ConditionalWriter.inAnyVersion(client, keyPath(id), () -> findKey(client, id))
+                ConditionalWriter.inAnyVersion(client, keyPath(id), () -> client.get(keyPath(id)))
                         .update(
                                 key ->
                                         requestBody(

@@ -30,11 +30,8 @@ public class MainstayClientProperties {
     /// Bearer token, as an alternative to user name and password.
     private @Nullable String token;
 
-    /// Heartbeat interval, at least 100 ms. Defaults to 1 second.
-    private @Nullable Duration heartbeat;
-
-    /// Alias of mainstay.client.heartbeat, which wins if both are set.
-    private Duration beat = Duration.ofSeconds(1);
+    /// Heartbeat interval, at least 100 ms.
+    private Duration heartbeat = Duration.ofSeconds(1);
 
     /// Time without a heartbeat after which the node considers this process dead.
     private Duration lease = Duration.ofSeconds(5);
@@ -155,19 +152,17 @@ public class MainstayClientProperties {
     }
 
     public Duration getHeartbeat() {
-        return heartbeat != null ? heartbeat : beat;
+        return heartbeat;
     }
 
     public void setHeartbeat(Duration heartbeat) {
         this.heartbeat = heartbeat;
     }
 
-    public Duration getBeat() {
-        return beat;
-    }
-
-    public void setBeat(Duration beat) {
-        this.beat = beat;
+    /// Rejects the removed property, which Spring would otherwise ignore.
+    void setBeat(String value) {
+        throw new IllegalArgumentException(
+                "mainstay.client.beat was removed: set mainstay.client.heartbeat=" + value);
     }
 
     public Duration getLease() {

@@ -188,11 +188,21 @@ class MainstayAutoConfigurationTest {
     }
 
     @Test
-    void heartbeatPropertyWinsOverItsAlias() {
+    void heartbeatIsConfigurable() {
         assertHeartbeatMs(1_000);
         assertHeartbeatMs(300, "mainstay.client.heartbeat=300ms");
-        assertHeartbeatMs(400, "mainstay.client.beat=400ms");
-        assertHeartbeatMs(300, "mainstay.client.heartbeat=300ms", "mainstay.client.beat=400ms");
+    }
+
+    @Test
+    void removedPropertyIsRejectedByName() {
+        application
+                .withPropertyValues("mainstay.client.beat=400ms")
+                .run(
+                        context ->
+                                assertThat(context)
+                                        .getFailure()
+                                        .rootCause()
+                                        .hasMessageContaining("mainstay.client.heartbeat"));
     }
 
     private void assertHeartbeatMs(long expected, String... properties) {

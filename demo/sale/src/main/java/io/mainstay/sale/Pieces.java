@@ -27,7 +27,7 @@ class Pieces {
     }
 
     boolean isKnown(String product) throws InterruptedException {
-        return node.mayKnow(FILTER, product);
+        return node.mightContain(FILTER, product);
     }
 
     /// Whether this process recently found the counter at zero.

@@ -40,7 +40,7 @@ class FourNodesTest {
                 "responses of n1 and n4",
                 Workload.DEADLINE,
                 () -> {
-                    String table = cluster.cli("move-copies --dry-run");
+                    String table = cluster.cli("move-replicas --dry-run");
                     return table.contains("n1 ") && table.contains("n4 ") ? table : null;
                 });
     }
@@ -74,7 +74,7 @@ class FourNodesTest {
                                     Map.of(
                                             "bootstrap.servers",
                                             "127.0.0.1:" + cluster.node(1).kafkaPort()))) {
-                cluster.cliOnceTargetResponds("move-copies n1 --to n4 --yes");
+                cluster.cliOnceTargetResponds("move-replicas n1 --to n4 --yes");
                 assertThat(awaitNodeTable(cluster))
                         .containsPattern("n1 +no ")
                         .containsPattern("n4 +yes ");
@@ -82,7 +82,7 @@ class FourNodesTest {
                 assertThat(TestHttp.get(cluster.node(1).httpUrl() + "/api/v1/jobs").status())
                         .isEqualTo(200);
 
-                cluster.cliOnceTargetResponds("move-copies n4 --to n1 --yes");
+                cluster.cliOnceTargetResponds("move-replicas n4 --to n1 --yes");
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
             }

@@ -102,7 +102,7 @@ class ReleasedDataMaker {
         try (NodeProcess node = start()) {
             NodeClients clients = new NodeClients(node, facts);
             ReleasedData.verify(RELEASE, clients);
-            Files.write(TARGET.resolve(ReleasedData.NAMES), ServedNames.of(RELEASE, clients));
+            Files.write(TARGET.resolve(ReleasedData.NAMES), ServedNames.of(clients));
         }
     }
 

@@ -61,17 +61,24 @@ class ReleasedDataTest {
     }
 
     @Test
-    void dataDirectoryIsCompleteAndServedUnderTheReleasedNames() throws Exception {
-        try (NodeProcess node = start(directory);
-                InputStream names = resource(ReleasedData.NAMES)) {
+    void dataDirectoryIsComplete() throws Exception {
+        try (NodeProcess node = start(directory)) {
             NodeClients clients = new NodeClients(node, facts);
             ReleasedData.verify(release, clients);
+            if (release == Release.latest()) {
+                assertReleasedNamesAreServed(clients);
+            }
+        }
+    }
+
+    private void assertReleasedNamesAreServed(NodeClients clients) throws Exception {
+        try (InputStream names = resource(ReleasedData.NAMES)) {
             List<String> missing =
                     new ArrayList<>(
                             new String(names.readAllBytes(), StandardCharsets.UTF_8)
                                     .lines()
                                     .toList());
-            missing.removeAll(ServedNames.of(release, clients));
+            missing.removeAll(ServedNames.of(clients));
             assertThat(missing)
                     .as("metrics and JSON fields of %s that are gone", release)
                     .isEmpty();

@@ -4,7 +4,6 @@ import io.mainstay.testkit.TestHttp;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,10 +51,7 @@ final class ServedNames {
                     "coordination/locks",
                     "coordination/locks/tail",
                     "coordination/filters",
-                    "coordination/counters");
-
-    private static final List<String> ROUTES_SINCE_0_3_0 =
-            List.of(
+                    "coordination/counters",
                     "access-keys",
                     "namespaces",
                     "namespaces/team-tail",
@@ -69,26 +65,20 @@ final class ServedNames {
                     "rocketmq/topics/rocket-tail/pending",
                     "messaging/acls",
                     "messaging/quotas",
-                    "messaging/topic-settings");
-
-    private static final List<String> ROUTES_SINCE_0_4_0 =
-            List.of("kv/keys", "kv/leases", "redis/shards", "messaging/mqtt/sessions");
+                    "messaging/topic-settings",
+                    "kv/keys",
+                    "kv/leases",
+                    "redis/shards",
+                    "messaging/mqtt/sessions");
 
     private static final Pattern METRIC = Pattern.compile("(?m)^(mainstay_\\w+)(\\{.*})? ");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
     private ServedNames() {}
 
-    static Set<String> of(Release release, NodeClients clients) throws Exception {
+    static Set<String> of(NodeClients clients) throws Exception {
         Set<String> names = new TreeSet<>();
-        List<String> routes = new ArrayList<>(ROUTES);
-        if (release != Release.V0_2_0) {
-            routes.addAll(ROUTES_SINCE_0_3_0);
-        }
-        if (release.compareTo(Release.V0_4_0) >= 0) {
-            routes.addAll(ROUTES_SINCE_0_4_0);
-        }
-        for (String route : routes) {
+        for (String route : ROUTES) {
             addFields("field " + route + " ", clients.get(route), names);
         }
         String metrics =

@@ -315,21 +315,4 @@ public final class LockClient implements AutoCloseable {
             session.close();
         }
     }
-
-    /// Alias of [#tryBarrier].
-    public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait)
-            throws InterruptedException {
-        return tryBarrier(barrier, size, wait);
-    }
-
-    /// Alias of [#addToFilter].
-    public void remember(String filter, int expected, Collection<String> keys)
-            throws InterruptedException {
-        addToFilter(filter, expected, keys);
-    }
-
-    /// Alias of [#mightContain].
-    public boolean mayKnow(String filter, String key) throws InterruptedException {
-        return mightContain(filter, key);
-    }
 }

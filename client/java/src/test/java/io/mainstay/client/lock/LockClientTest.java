@@ -120,25 +120,15 @@ class LockClientTest {
     }
 
     @Test
-    void aliasesSendTheSameRequestsAsTheStandardNames() throws Exception {
+    void filtersAndBarriersUseTheirRoutes() throws Exception {
         try (LockClient client = client()) {
             client.addToFilter("products", 100, List.of("4711"));
-            client.remember("products", 100, List.of("4711"));
             assertThat(client.mightContain("products", "4712")).isFalse();
-            assertThat(client.mayKnow("products", "4712")).isFalse();
             assertThat(client.tryBarrier("start", 2, TIMEOUT)).isPresent();
-            assertThat(client.tryMeet("start", 2, TIMEOUT)).isPresent();
         }
         String filter = " /api/v1/coordination/filters/products";
         String barrier = "PUT /api/v1/coordination/locks/barrier:start";
-        assertThat(requests)
-                .containsSubsequence(
-                        "POST" + filter,
-                        "POST" + filter,
-                        "GET" + filter,
-                        "GET" + filter,
-                        barrier,
-                        barrier);
+        assertThat(requests).containsSubsequence("POST" + filter, "GET" + filter, barrier);
     }
 
     @Test

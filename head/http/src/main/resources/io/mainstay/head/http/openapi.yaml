@@ -13,7 +13,7 @@ info:
     secrets masked, an OPERATOR can also change resources, and an ADMIN can also
     view and manage users. The SERVICE and CLIENT roles have no access, except as stated under the `coordination` tag.
 
-    Fields are never removed, but new ones may be added. A field whose name ends in `Ms` is a Unix time or a duration in milliseconds.
+    The routes and fields of one release keep working in the next, which may add new ones. A field whose name ends in `Ms` is a Unix time or a duration in milliseconds.
 servers:
   - url: http://127.0.0.1:8700
 security:
@@ -369,7 +369,7 @@ paths:
           schema: { type: boolean, default: false }
         - name: evacuate
           in: query
-          description: If `true`, a running node stays until its replicas have moved, provided that the format level is 5 or higher and another node accepts replicas.
+          description: If `true`, a running node stays until its replicas have moved, provided that another node accepts replicas.
           schema: { type: boolean, default: false }
       responses:
         "200":
@@ -511,7 +511,7 @@ paths:
     put:
       tags: [cluster]
       operationId: keepCopies
-      summary: Cancels a move of replicas from this node, and lets it host replicas again. Below format level 5 only until the destination has caught up. Requires the ADMIN role.
+      summary: Cancels a move of replicas from this node, and lets it host replicas again. Requires the ADMIN role.
       responses:
         "200":
           description: The node number.
@@ -556,7 +556,7 @@ paths:
       parameters:
         - name: evacuate
           in: query
-          description: If `true`, a running node stays until its replicas have moved, provided that the format level is 5 or higher and another node accepts replicas.
+          description: If `true`, a running node stays until its replicas have moved, provided that another node accepts replicas.
           schema: { type: boolean, default: false }
       responses:
         "200":
@@ -1144,7 +1144,7 @@ paths:
     put:
       tags: [namespaces]
       operationId: putNamespace
-      summary: Creates a namespace, or changes its quotas. Omitted quotas are unchanged. Responds with 503 until an upgrade to 0.3.0 is finalized. Requires the ADMIN role.
+      summary: Creates a namespace, or changes its quotas. Omitted quotas are unchanged. Requires the ADMIN role.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
         - $ref: "#/components/parameters/IfMatch"
@@ -3429,9 +3429,6 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409":
-          description: The cluster is below format level 6.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/mqtt/sessions/{clientId}:
     parameters:
@@ -3449,9 +3446,6 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409":
-          description: The cluster is below format level 6.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/mqtt/retained:
     parameters:
@@ -3472,9 +3466,6 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409":
-          description: The cluster is below format level 6.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/mqtt/retained/{topic}:
     parameters:
@@ -3492,9 +3483,6 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409":
-          description: The cluster is below format level 6.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/jms/subscriptions:
     parameters:
@@ -3627,9 +3615,6 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409":
-          description: The cluster is below format level 6.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/jms/scheduled/{id}:
     parameters:
@@ -3650,7 +3635,7 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "409":
-          description: The message is being delivered, or the cluster is below format level 6.
+          description: The message is being delivered.
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/queues:
@@ -4373,7 +4358,7 @@ paths:
                 text: { type: string }
                 base64: { type: string, description: Binary data. }
                 version: { type: integer, description: "The expected version of an existing znode, or -1 to update any version or create it.", default: -1 }
-                czxid: { type: integer, format: int64, default: -1, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it." }
+                czxid: { type: integer, format: int64, default: -1, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again." }
                 parents: { type: boolean, description: Creates missing parent znodes., default: false }
                 access: { type: array, items: { type: object }, description: "The ACL, in the format in which a znode is returned. Default: open to all." }
       responses:
@@ -4392,7 +4377,7 @@ paths:
       summary: Deletes a znode. Requires the OPERATOR role.
       parameters:
         - { name: version, in: query, description: "The expected version of the znode itself, or -1 for any version.", schema: { type: integer, minimum: -1, default: -1 } }
-        - { name: czxid, in: query, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again. Below format level 6, this is checked before the write instead of atomically with it.", schema: { type: integer, format: int64, default: -1 } }
+        - { name: czxid, in: query, description: "The expected creation zxid, or -1 for any. The response is 409 if the znode was deleted and created again.", schema: { type: integer, format: int64, default: -1 } }
         - { name: all, in: query, description: "Also deletes all descendants, atomically.", schema: { type: boolean, default: false } }
       responses:
         "200":
@@ -5231,8 +5216,8 @@ components:
       type: string
       maxLength: 64
       description: |
-        The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace, and is
-        possible once an upgrade to 0.3.0 is finalized. A bound user's home must be `default` or one of its namespaces.
+        The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace.
+        A bound user's home must be `default` or one of its namespaces.
     Namespaces:
       type: array
       maxItems: 32
@@ -5425,7 +5410,7 @@ components:
         leads: { type: integer, description: Number of raft groups that the node leads. }
         copies: { type: boolean, description: Whether the node has replicas of the data groups. }
         queueVotes: { type: integer, description: Number of data groups in which the node is a voter. }
-        bytes: { type: integer, description: "Size of the live messages and snapshots of the node's replicas. Absent while the node is down, and for other nodes below format level 5; so are the next two fields." }
+        bytes: { type: integer, description: "Size of the live messages and snapshots of the node's replicas. Absent while the node is down; so are the next two fields." }
         writeBytesPerSecond: { type: integer, description: "Write rate of the node's replicas, averaged over about ten seconds." }
         copiedBytes: { type: integer, description: "Bytes that new replicas received before they became voters, since the node started." }
         freeBytes: { type: integer, description: Free disk space. Absent if unknown. }
@@ -5455,7 +5440,7 @@ components:
         behind: { type: object, additionalProperties: { type: integer }, description: "Number of entries that each replica has not applied yet, keyed by node number." }
         inSync: { type: array, items: { type: integer }, description: The voters that are up and have caught up. }
         underReplicated: { type: boolean, description: Whether fewer voters are in sync than the group should have in this cluster. }
-        factor: { type: integer, description: "The replication factor of a data group, from format level 5." }
+        factor: { type: integer, description: "The replication factor of a data group." }
         bytes: { type: integer, description: The size of one replica. Absent if unknown. }
         writeBytesPerSecond: { type: integer, description: "The write rate, averaged over about ten seconds. Absent if unknown." }
     MayStop:

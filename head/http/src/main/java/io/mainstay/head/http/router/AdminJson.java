@@ -10,8 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Writes the admin API's JSON. A record component that is `null` is omitted, unless it is
 /// annotated with `@JsonInclude(ALWAYS)`; a `null` in a map or list is written.
 ///
-/// The component names of response records are public: they may be added, but never renamed or
-/// removed.
+/// The component names of response records are public: those of the last release must not be
+/// renamed or removed.
 public final class AdminJson {
 
     private static final JsonMapper MAPPER =
