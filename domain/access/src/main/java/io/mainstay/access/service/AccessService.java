@@ -18,7 +18,6 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.api.WeakPasswords;
 import io.mainstay.access.command.AccessCommand;
-import io.mainstay.access.state.AccessConditions;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.AccessSizes;
 import io.mainstay.access.view.AccessView;
@@ -29,7 +28,6 @@ import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.FeatureGate;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -470,10 +468,8 @@ public final class AccessService implements AccessControl {
             propose(new AccessCommand.PutMonitoringUser(name, tags, hash), done);
             return;
         }
-        // Large commands came with the same format level as PutVhostUser.
-        boolean isConfined = UserTags.isConfinedToVhosts(tags) && meta.acceptsLargeCommands();
         propose(
-                isConfined
+                UserTags.isConfinedToVhosts(tags)
                         ? new AccessCommand.PutVhostUser(name, tags, hash)
                         : new AccessCommand.PutMessagingUser(name, tags, hash),
                 done);
@@ -556,21 +552,7 @@ public final class AccessService implements AccessControl {
                 || !(command instanceof AccessCommand.Put put)) {
             write(command, done);
         } else {
-            writeConditional(new AccessCommand.Conditional(condition, put), done);
-        }
-    }
-
-    private void writeConditional(AccessCommand.Conditional command, Consumer<Result<Long>> done) {
-        if (meta.acceptsFormatLevel(FormatLevel.V0_4)) {
-            write(command, done);
-            return;
-        }
-        // Until the upgrade is finalized, only the local view can decide.
-        Result<Long> rejection = AccessConditions.of(machine.view()).check(command);
-        if (rejection == null) {
-            write(command.put(), done);
-        } else {
-            done.accept(rejection);
+            write(new AccessCommand.Conditional(condition, put), done);
         }
     }
 

@@ -25,10 +25,6 @@ public record AccessConditions(
         Map<String, Map<Quota, Long>> namespaces,
         Map<String, AccessKey> accessKeys) {
 
-    public static AccessConditions of(AccessView view) {
-        return new AccessConditions(view.users(), view.namespaces(), view.accessKeys());
-    }
-
     /// Returns the rejection of the command, or `null` if its condition holds.
     public @Nullable Result<Long> check(AccessCommand.Conditional command) {
         WriteCondition condition = command.condition();
