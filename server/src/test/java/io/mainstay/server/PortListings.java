@@ -139,7 +139,7 @@ public final class PortListings {
             notes.add("[Optional](#port-conflicts)");
         }
         if (row.head.isOptInAfterUpgrade() && row.id.equals(row.head.name())) {
-            notes.add("Off after an [upgrade from 0.2.0](upgrading.md)");
+            notes.add("May be off [after an upgrade](upgrading.md#upgrade-from-an-earlier-release)");
         }
         return notes;
     }

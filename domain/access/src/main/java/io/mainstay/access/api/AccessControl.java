@@ -38,7 +38,7 @@ public interface AccessControl {
     @Nullable Principal admit(NetworkClient client);
 
     /// Adds up to [AccessLimits#MAX_NETWORK_RULES] rules, or replaces those for the same protocol and
-    /// network. Their namespaces must exist. Rejected until an upgrade to 0.3.0 is finalized.
+    /// network. Their namespaces must exist.
     void putNetworkRules(List<NetworkRule> rules, Consumer<Result<Long>> done);
 
     /// @param networks [normalized][NetworkRule#normalize]; empty to remove all rules of the protocols
@@ -95,8 +95,7 @@ public interface AccessControl {
             @Nullable String password,
             Consumer<Result<Long>> done);
 
-    /// Sets the user's [home][Principal#home], and creates that namespace if it is missing. Rejected
-    /// until an upgrade to 0.3.0 is finalized.
+    /// Sets the user's [home][Principal#home], and creates that namespace if it is missing.
     void changeHome(String name, String home, Consumer<Result<Long>> done);
 
     /// Returns the sorted names of `default` and of the namespaces that were created. Only these
@@ -110,7 +109,7 @@ public interface AccessControl {
     long quota(String namespace, Quota kind);
 
     /// Creates a namespace if it is missing, and sets the given quotas; the others are unchanged.
-    /// [Quota#UNLIMITED] removes a quota. Rejected until an upgrade to 0.3.0 is finalized.
+    /// [Quota#UNLIMITED] removes a quota.
     void putNamespace(String name, Map<Quota, Long> quotas, Consumer<Result<Long>> done);
 
     /// Removes a namespace and its quotas, unless it is `default` or the home of a user. The caller

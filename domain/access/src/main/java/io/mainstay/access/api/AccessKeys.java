@@ -20,8 +20,7 @@ public interface AccessKeys {
 
     @Nullable Credential find(String id);
 
-    /// Creates a key or replaces its secret. Rejected if another user has a key with this id, and
-    /// until an upgrade to 0.3.0 is finalized.
+    /// Creates a key or replaces its secret. Rejected if another user has a key with this id.
     default void put(String id, String user, String secret, Consumer<Result<Long>> done) {
         putIf(WriteCondition.ALWAYS, id, user, secret, done);
     }

@@ -21,8 +21,7 @@ public interface PeerNodeStats {
             NodeStatus.Resources resources,
             ProcessStats process) {}
 
-    /// @param usage `null` for this node, for one that does not respond, and until an upgrade is
-    ///     finalized
+    /// @param usage `null` for this node, and for one that does not respond
     record Member(
             String name,
             boolean isLocal,

@@ -46,7 +46,7 @@ public final class UserWarningFile {
                     "users-without-home.txt",
                     UserInfo::lacksRightsInHome,
                     "Users have no rights in their home namespace, so they cannot use topics, znodes, locks, counters or transactions",
-                    "to keep using the data in 'default', add it with 'mainstay user update NAME --namespace default --namespace TEAM'; for a namespace of its own, run 'mainstay user update NAME --home TEAM' once the upgrade is finalized");
+                    "to keep using the data in 'default', add it with 'mainstay user update NAME --namespace default --namespace TEAM'; for a namespace of its own, run 'mainstay user update NAME --home TEAM'");
 
     /// Lists the network rules, whose clients are the anonymous user.
     public static final Warning OPEN_NETWORKS =

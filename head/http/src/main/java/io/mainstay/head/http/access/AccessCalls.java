@@ -219,7 +219,6 @@ final class AccessCalls {
             access.removeNetworkRules(protocols, networks, done);
         } else if (access.networkRules().stream()
                 .noneMatch(rule -> protocols.contains(rule.protocol()))) {
-            // This also works before an upgrade is finalized.
             access.closePorts(local, done);
         } else {
             access.removeNetworkRules(
