@@ -10,6 +10,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.it.transactions.FakeBranchService;
+import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
@@ -23,6 +24,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +71,8 @@ class ClientChosenIdsTest {
                 List.of(MachineId.TRANSACTIONS),
                 "oneGidIsSeparateTransactionsAcrossARestart",
                 "halfMessageIdBelongsToItsVirtualHostAndUser",
+                "transactionClientsCannotSeeOrDecideAHalfMessage",
+                "clientCannotTakeTheGidOfAJobRun",
                 "anRmThatConnectsBeforeItsTmGetsNoPhaseTwoOfAnotherNamespace");
         covered(List.of(MachineId.ROW_LOCKS), "rowLocksAndPhaseTwoStayInTheirNamespace");
         covered(
@@ -194,6 +199,81 @@ class ClientChosenIdsTest {
                 assertThat(next(ann, "half")).isEqualTo("of bob");
                 assertThat(next(annElsewhere, "half")).isEqualTo("elsewhere");
             }
+        }
+    }
+
+    private static TestHttp.Response dtm(String user, String request, String json)
+            throws Exception {
+        return node.http(
+                user, "dtm", json.isEmpty() ? "GET" : "POST", "/api/dtmsvr/" + request, json);
+    }
+
+    @Test
+    void transactionClientsCannotSeeOrDecideAHalfMessage() throws Exception {
+        try (Connection connection = node.amqp("ann", "other");
+                SeataWireClient seata = new SeataWireClient(node.port("seata"))) {
+            Channel ann = channel(connection, "held");
+            assertThat(dtm("bob", "prepare", "{'gid':'older','trans_type':'tcc'}").status())
+                    .isEqualTo(200);
+            assertThat(publish(ann, "held", "secret", Map.of("x-hold", "checks"), "of ann"))
+                    .isTrue();
+            String gid =
+                    AdminMarkerReaders.findAll(node, "/transactions", "(secret@\\w+)").getFirst();
+
+            assertThat(dtm(SecuredNode.ROOT, "all", "").body()).contains(gid);
+            assertThat(dtm("bob", "all?limit=1", "").body()).contains("older").doesNotContain(gid);
+            assertThat(dtm("bob", "query?gid=" + gid, "").body()).doesNotContain(gid);
+            for (String operation : List.of("submit", "abort")) {
+                assertThat(
+                                dtm(
+                                                "bob",
+                                                operation,
+                                                "{'gid':'%s','trans_type':'msg'}".formatted(gid))
+                                        .status())
+                        .isEqualTo(400);
+            }
+            assertThat(seata.registerTm("shop", node.newToken("bob"))).isTrue();
+            seata.decide(SeataWireClient.ROLLBACK, gid);
+            seata.decision();
+
+            assertThat(ann.basicGet("held", true)).isNull();
+            assertThat(publish(ann, "", "", Map.of("x-commit", "secret"), "")).isTrue();
+            assertThat(next(ann, "held")).isEqualTo("of ann");
+        }
+    }
+
+    @Test
+    void clientCannotTakeTheGidOfAJobRun() throws Exception {
+        String prepare = "{'gid':'%s','trans_type':'tcc'}";
+        assertThat(dtm("bob", "prepare", prepare.formatted("job-report-42")).status())
+                .isEqualTo(200);
+        try (Connection connection = node.amqp("ann", "/")) {
+            Channel ann = channel(connection, "runs");
+            Conditions.await(
+                    "a job that is due soon",
+                    DEADLINE,
+                    () -> {
+                        Instant due = Instant.now().plusSeconds(2).truncatedTo(ChronoUnit.SECONDS);
+                        assertThat(
+                                        dtm(
+                                                        "bob",
+                                                        "prepare",
+                                                        prepare.formatted(
+                                                                "job-report-" + due.toEpochMilli()))
+                                                .status())
+                                .isEqualTo(400);
+                        return node.http(
+                                                SecuredNode.ROOT,
+                                                "http",
+                                                "PUT",
+                                                "/api/v1/jobs/report",
+                                                "{'schedule':'%s','target':'queue:///runs','payload':'run'}"
+                                                        .formatted(due))
+                                        .status()
+                                == 200;
+                    });
+
+            assertThat(next(ann, "runs")).isEqualTo("run");
         }
     }
 

@@ -23,7 +23,7 @@ public final class SeataWireClient implements AutoCloseable {
     static final int BRANCH_COMMIT = 3;
     static final int BRANCH_ROLLBACK = 5;
     public static final int COMMIT = 7;
-    static final int ROLLBACK = 9;
+    public static final int ROLLBACK = 9;
 
     private static final int BEGIN = 1;
     private static final int BRANCH_REGISTER = 11;
@@ -176,7 +176,7 @@ public final class SeataWireClient implements AutoCloseable {
     }
 
     /// Waits for the response to [#decide], and returns its global status.
-    int decision() throws IOException {
+    public int decision() throws IOException {
         return succeeded(receive().fields()).readByte();
     }
 

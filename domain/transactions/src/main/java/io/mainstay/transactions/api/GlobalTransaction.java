@@ -6,6 +6,8 @@ import io.mainstay.common.memory.HeapSize;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The state of a global transaction at one point in time. Immutable.
@@ -42,6 +44,11 @@ public record GlobalTransaction(
 
     /// The start of the [#reason] of a transaction that was aborted by its timeout.
     public static final String TIMEOUT_REASON = "it was not decided within ";
+
+    private static final Pattern GENERATED_REASON =
+            Pattern.compile(
+                    "branch \\S+ (failed|had no result in \\d+ tries): .*|it (was not decided|did not succeed) within \\d+ ms",
+                    Pattern.DOTALL);
 
     public GlobalTransaction {
         branches = List.copyOf(branches);
@@ -116,6 +123,20 @@ public record GlobalTransaction(
     /// Whether its timeout aborted it.
     public boolean hasTimedOut() {
         return reason.startsWith(TIMEOUT_REASON);
+    }
+
+    /// Returns the [#note] with a client's custom data masked. The name of a job or of a Seata
+    /// transaction is no such data.
+    public String maskedNote(UnaryOperator<String> maskValue) {
+        boolean isName =
+                InternalTransactions.isJobRun(gid)
+                        || check.target().startsWith(TransactionKind.SEATA);
+        return isName ? note : maskValue.apply(note);
+    }
+
+    /// Whether the [#reason] names a failed branch or a timeout. Any other may be a client's data.
+    public boolean hasGeneratedReason() {
+        return GENERATED_REASON.matcher(reason).matches();
     }
 
     /// Whether it was ended by force, without calls to its remaining branches.

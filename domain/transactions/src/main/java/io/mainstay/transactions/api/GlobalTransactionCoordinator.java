@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Coordinates global transactions: clients begin them, the raft log records the decision, and
 /// calls to the branches (each service's part) execute it.
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
 /// fails while a raft group that it needs is unavailable; see [#messageOf].
 ///
 /// An instance works in one namespace, which has its own gids, jobs, topics and discrepancies.
+/// It rejects changes to [InternalTransactions], except for those of [#operate].
 ///
 /// The duplicate of an earlier change is applied too, so a retry after an unknown result is safe. A
 /// transaction that has ended and been purged is not found.
@@ -145,6 +148,31 @@ public interface GlobalTransactionCoordinator {
     ///     millisecond with a greater gid; see [Position]
     CompletableFuture<List<GlobalTransaction>> list(
             TransactionFilter filter, Position before, int limit);
+
+    /// Lists only the transactions that also pass a test on this node.
+    default CompletableFuture<List<GlobalTransaction>> list(
+            TransactionFilter filter,
+            Predicate<GlobalTransaction> isVisible,
+            Position before,
+            int limit) {
+        int pageSize = 1_000;
+        return list(filter, before, pageSize)
+                .thenCompose(
+                        page -> {
+                            List<GlobalTransaction> visible =
+                                    page.stream().filter(isVisible).limit(limit).toList();
+                            if (visible.size() == limit || page.size() < pageSize) {
+                                return CompletableFuture.completedFuture(visible);
+                            }
+                            Position next =
+                                    new Position(page.getLast().createdMs(), page.getLast().gid());
+                            return list(filter, isVisible, next, limit - visible.size())
+                                    .thenApply(
+                                            rest ->
+                                                    Stream.concat(visible.stream(), rest.stream())
+                                                            .toList());
+                        });
+    }
 
     /// Returns the cluster's stats for all namespaces together. They are a few seconds old at most,
     /// but an unavailable raft group counts with its last known values.

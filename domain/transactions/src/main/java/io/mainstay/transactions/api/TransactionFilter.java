@@ -105,7 +105,7 @@ public record TransactionFilter(
                 && modes.contains(each.mode())
                 && matchesState(each)
                 && kinds.contains(TransactionKind.of(each))
-                && matchesSearch(each, UnaryOperator.identity());
+                && matchesSearch(each, UnaryOperator.identity(), UnaryOperator.identity());
     }
 
     private boolean matchesState(GlobalTransaction each) {
@@ -118,9 +118,13 @@ public record TransactionFilter(
     }
 
     /// @param visible returns the part of an address that is searched
-    public boolean matchesSearch(GlobalTransaction each, UnaryOperator<String> visible) {
+    /// @param visibleData likewise for custom data
+    public boolean matchesSearch(
+            GlobalTransaction each,
+            UnaryOperator<String> visible,
+            UnaryOperator<String> visibleData) {
         return each.gid().contains(search)
-                || each.note().contains(search)
+                || each.maskedNote(visibleData).contains(search)
                 || each.branches().stream()
                         .anyMatch(
                                 branch ->

@@ -10,6 +10,7 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.InternalTransactions;
 import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
@@ -129,12 +130,7 @@ public record HalfMessageTransactions(
 
     private static boolean belongsTo(GlobalTransaction found, MessageKey key) {
         return found.user().equals(key.user())
-                && found.branches().size() == 1
-                && found.branches()
-                        .getFirst()
-                        .forward()
-                        .target()
-                        .startsWith(QueueAddress.MESSAGE_SCHEME)
+                && InternalTransactions.isHalfMessage(found)
                 && QueueAddress.parse(found.branches().getFirst().forward().target())
                         .vhost()
                         .equals(key.vhost());

@@ -14,6 +14,7 @@ import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.InternalTransactions;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.SubmitOptions;
@@ -284,7 +285,7 @@ final class JobService {
     /// Starts one run. The gid is deterministic, so a repeated submit is harmless. All runs missed
     /// during an outage collapse into one.
     private void fire(ScheduledJob job, long nowMs) {
-        String gid = "job-%s-%d".formatted(QualifiedName.nameOf(job.name()), job.nextMs());
+        String gid = InternalTransactions.jobRunGid(QualifiedName.nameOf(job.name()), job.nextMs());
         transactions
                 .proposer()
                 .submit(

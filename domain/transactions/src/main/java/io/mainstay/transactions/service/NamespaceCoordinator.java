@@ -11,6 +11,7 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
+import io.mainstay.transactions.api.InternalTransactions;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.ReconciliationReport;
@@ -33,12 +34,16 @@ import java.util.function.Supplier;
 
 /// Implements [GlobalTransactionCoordinator] for one namespace. Qualifies the gids of requests,
 /// and gives results the gids that the client knows. In `default` both are the same.
-record NamespaceCoordinator(TransactionService service, String namespace)
+///
+/// @param isInternal whether it may change [InternalTransactions]
+record NamespaceCoordinator(TransactionService service, String namespace, boolean isInternal)
         implements GlobalTransactionCoordinator {
 
     @Override
     public GlobalTransactionCoordinator in(String other) {
-        return other.equals(namespace) ? this : new NamespaceCoordinator(service, other);
+        return other.equals(namespace)
+                ? this
+                : new NamespaceCoordinator(service, other, isInternal);
     }
 
     private boolean isDefault() {
@@ -73,6 +78,24 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     private Consumer<Result<GlobalTransaction>> translating(
             Consumer<Result<GlobalTransaction>> done) {
         return isDefault() ? done : outcome -> done.accept(toClient(outcome));
+    }
+
+    /// Rejects a client's change to an internal transaction, and then returns false.
+    private boolean authorize(String gid, Consumer<Result<GlobalTransaction>> done) {
+        boolean isAllowed =
+                isInternal
+                        || (!InternalTransactions.isReserved(gid)
+                                && findLocal(gid)
+                                        .filter(InternalTransactions::isHalfMessage)
+                                        .isEmpty());
+        if (!isAllowed) {
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
+                            "The gid %s is reserved for the run of a job or for a half message: choose another."
+                                    .formatted(gid)));
+        }
+        return isAllowed;
     }
 
     @Override
@@ -119,7 +142,9 @@ record NamespaceCoordinator(TransactionService service, String namespace)
 
     @Override
     public void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().prepare(stored(draft), translating(done));
+        if (authorize(draft.gid(), done)) {
+            service.proposer().prepare(stored(draft), translating(done));
+        }
     }
 
     @Override
@@ -127,12 +152,16 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             TransactionDraft draft,
             SubmitOptions options,
             Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().submit(stored(draft), options, translating(done));
+        if (authorize(draft.gid(), done)) {
+            service.proposer().submit(stored(draft), options, translating(done));
+        }
     }
 
     @Override
     public void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().abort(stored(gid), reason, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().abort(stored(gid), reason, translating(done));
+        }
     }
 
     @Override
@@ -141,25 +170,33 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             boolean succeeded,
             String result,
             Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().finish(stored(gid), succeeded, result, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().finish(stored(gid), succeeded, result, translating(done));
+        }
     }
 
     @Override
     public void register(
             String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().register(stored(gid), branch, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().register(stored(gid), branch, translating(done));
+        }
     }
 
     @Override
     public void addBranch(
             String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().addBranch(stored(gid), branch, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().addBranch(stored(gid), branch, translating(done));
+        }
     }
 
     @Override
     public void updateBranch(
             String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().updateBranch(stored(gid), id, payload, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().updateBranch(stored(gid), id, payload, translating(done));
+        }
     }
 
     @Override
@@ -168,7 +205,9 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             TransactionStatus status,
             String reason,
             Consumer<Result<GlobalTransaction>> done) {
-        service.proposer().reportSaga(stored(gid), status, reason, translating(done));
+        if (authorize(gid, done)) {
+            service.proposer().reportSaga(stored(gid), status, reason, translating(done));
+        }
     }
 
     @Override

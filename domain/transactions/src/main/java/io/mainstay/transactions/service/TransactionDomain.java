@@ -95,7 +95,7 @@ public final class TransactionDomain implements Domain {
         context.services()
                 .register(
                         GlobalTransactionCoordinator.class,
-                        new NamespaceCoordinator(transactions, NamespaceName.DEFAULT));
+                        new NamespaceCoordinator(transactions, NamespaceName.DEFAULT, false));
         context.services()
                 .register(
                         RowLocks.class,
@@ -120,7 +120,7 @@ public final class TransactionDomain implements Domain {
                 .register(
                         HalfMessageStore.class,
                         new HalfMessageTransactions(
-                                new NamespaceCoordinator(transactions, NamespaceName.DEFAULT),
+                                new NamespaceCoordinator(transactions, NamespaceName.DEFAULT, true),
                                 context.placement()));
     }
 

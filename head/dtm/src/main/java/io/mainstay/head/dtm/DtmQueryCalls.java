@@ -3,6 +3,8 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -10,6 +12,7 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.InternalTransactions;
 import io.mainstay.transactions.api.TransactionFilter;
 
 import java.util.LinkedHashMap;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The routes that operators and dtm's admin page use to query transactions.
 final class DtmQueryCalls {
@@ -55,10 +59,21 @@ final class DtmQueryCalls {
                         onRead.accept(Optional.empty());
                     } else {
                         request.onResult(
-                                outcome, transaction -> onRead.accept(Optional.of(transaction)));
+                                outcome,
+                                transaction ->
+                                        onRead.accept(
+                                                Optional.of(transaction)
+                                                        .filter(visibleTo(request.principal()))));
                     }
                 };
         transactions.in(request.namespace()).read(gid, request.onLoop(onOutcome));
+    }
+
+    /// The runs of jobs and half messages need the same role here as on the admin API.
+    private static Predicate<GlobalTransaction> visibleTo(Principal caller) {
+        boolean seesAll =
+                Authorizer.isAllowed(caller, Action.INSPECT, DtmRoute.transactionsOf(caller));
+        return each -> seesAll || !InternalTransactions.isInternal(each);
     }
 
     private static void respondWithOne(DtmHttpExchange request, Optional<GlobalTransaction> found) {
@@ -89,7 +104,11 @@ final class DtmQueryCalls {
         request.whenRead(
                 transactions
                         .in(request.namespace())
-                        .list(filter, position(request.query("position")), limit),
+                        .list(
+                                filter,
+                                visibleTo(request.principal()),
+                                position(request.query("position")),
+                                limit),
                 found ->
                         respondWithPage(request, found, !found.isEmpty() && found.size() == limit));
     }

@@ -45,9 +45,14 @@ final class DtmTransactionJson {
         if (transaction.status() == TransactionStatus.SUCCEEDED) {
             putIfNotEmpty(fields, "result", redactor.value(transaction.reason()));
         } else {
-            putIfNotEmpty(fields, "rollback_reason", redactor.error(transaction.reason()));
+            putIfNotEmpty(
+                    fields,
+                    "rollback_reason",
+                    transaction.hasGeneratedReason()
+                            ? redactor.error(transaction.reason())
+                            : redactor.value(transaction.reason()));
         }
-        putIfNotEmpty(fields, "custom_data", transaction.note());
+        putIfNotEmpty(fields, "custom_data", transaction.maskedNote(redactor::value));
         if (transaction.dueMs() != Long.MAX_VALUE) {
             fields.put("next_cron_time", time(transaction.dueMs()));
         }

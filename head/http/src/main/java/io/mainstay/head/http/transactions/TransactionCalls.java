@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
 final class TransactionCalls {
@@ -148,40 +147,14 @@ final class TransactionCalls {
         request.whenDone(
                 filter.search().isEmpty() || redactor == SecretRedactor.NONE
                         ? service.list(filter, after, limit)
-                        : searchRedacted(service, redactor, filter, after, limit),
+                        : service.list(filter, matchesUnmasked(filter, redactor), after, limit),
                 found -> respondWithPage(request, found, limit));
     }
 
     /// Omits the transactions that match only in a masked part, which a search would reveal letter by letter.
-    private static CompletableFuture<List<GlobalTransaction>> searchRedacted(
-            GlobalTransactionCoordinator service,
-            SecretRedactor redactor,
-            TransactionFilter filter,
-            Position after,
-            int limit) {
-        return service.list(filter, after, MAX_LIMIT)
-                .thenCompose(
-                        page -> {
-                            List<GlobalTransaction> visible =
-                                    page.stream()
-                                            .filter(
-                                                    each ->
-                                                            filter.matchesSearch(
-                                                                    each, redactor::url))
-                                            .limit(limit)
-                                            .toList();
-                            if (visible.size() == limit || page.size() < MAX_LIMIT) {
-                                return CompletableFuture.completedFuture(visible);
-                            }
-                            Position next =
-                                    new Position(page.getLast().createdMs(), page.getLast().gid());
-                            return searchRedacted(
-                                            service, redactor, filter, next, limit - visible.size())
-                                    .thenApply(
-                                            rest ->
-                                                    Stream.concat(visible.stream(), rest.stream())
-                                                            .toList());
-                        });
+    private static Predicate<GlobalTransaction> matchesUnmasked(
+            TransactionFilter filter, SecretRedactor redactor) {
+        return each -> filter.matchesSearch(each, redactor::url, redactor::value);
     }
 
     private static void respondWithPage(

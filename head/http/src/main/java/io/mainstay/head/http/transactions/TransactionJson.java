@@ -30,7 +30,7 @@ record TransactionJson(
                 TransactionRowJson.of(transaction, redactor),
                 TransactionRowJson.reasonOf(transaction, redactor),
                 transaction.user(),
-                transaction.note(),
+                transaction.maskedNote(redactor::value),
                 transaction.policy().timeoutMs(),
                 transaction.dueMs() == Long.MAX_VALUE ? null : transaction.dueMs(),
                 calls(transaction, redactor),

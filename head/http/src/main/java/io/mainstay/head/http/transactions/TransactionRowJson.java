@@ -3,7 +3,6 @@ package io.mainstay.head.http.transactions;
 import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionKind;
-import io.mainstay.transactions.api.TransactionStatus;
 
 /// A global transaction, as listed.
 ///
@@ -40,10 +39,9 @@ record TransactionRowJson(
                         : redactor.error(transaction.problem()));
     }
 
-    /// A workflow that has succeeded stores its result as the reason.
     static String reasonOf(GlobalTransaction transaction, SecretRedactor redactor) {
-        return transaction.status() == TransactionStatus.SUCCEEDED
-                ? redactor.value(transaction.reason())
-                : redactor.error(transaction.reason());
+        return transaction.hasGeneratedReason()
+                ? redactor.error(transaction.reason())
+                : redactor.value(transaction.reason());
     }
 }
