@@ -27,11 +27,11 @@ public final class ConsulAttributes {
     private static final int MAX_WEIGHT = 10_000;
 
     private static final Pattern SECRET =
-            Pattern.compile("consul\\.check\\.\\d+\\.(target|body|header\\.\\d+)");
+            Pattern.compile("consul\\.check\\.\\d+\\.(target|output|body|header\\.\\d+)");
 
     private ConsulAttributes() {}
 
-    /// Whether an attribute is part of a check's request, which may hold credentials.
+    /// Whether an attribute is part of a check's request, which may hold credentials, or the output, which quotes it.
     public static boolean isSecret(String attribute) {
         return SECRET.matcher(attribute).matches();
     }

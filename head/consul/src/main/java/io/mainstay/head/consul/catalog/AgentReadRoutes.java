@@ -71,12 +71,12 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
                         .with("Meta", Map.of()));
     }
 
-    private CatalogJson json(CatalogEntry entry) {
-        return new CatalogJson(datacenter, entry);
+    private CatalogJson json(ConsulCall call, CatalogEntry entry) {
+        return new CatalogJson(datacenter, call.redactor(), entry);
     }
 
-    private Stream<CatalogJson> decode(List<RegisteredInstance> instances) {
-        return instances.stream().map(CatalogEntry::effective).map(this::json);
+    private Stream<CatalogJson> decode(ConsulCall call, List<RegisteredInstance> instances) {
+        return instances.stream().map(CatalogEntry::effective).map(entry -> json(call, entry));
     }
 
     private void services(ConsulCall call, HostAgent agent) {
@@ -87,7 +87,7 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
                 () ->
                         new KeyedResponse(
                                 "ID",
-                                decode(instances)
+                                decode(call, instances)
                                         .filter(each -> !each.instance().isNodeRecord())
                                         .map(CatalogJson::agentService)
                                         .filter(filter)));
@@ -101,25 +101,32 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
                 () ->
                         new KeyedResponse(
                                 "CheckID",
-                                decode(instances)
+                                decode(call, instances)
                                         .flatMap(each -> each.ownChecks(_ -> true))
                                         .filter(filter)));
     }
 
     private void service(ConsulCall call, HostAgent agent) {
         call.respond(
-                json(agent.service(call.requiredArgument("service ID"))
-                                .orElseThrow(
-                                        () ->
-                                                new ConsulException(
-                                                        404,
-                                                        "unknown service ID: " + call.argument())))
+                json(
+                                call,
+                                agent.service(call.requiredArgument("service ID"))
+                                        .orElseThrow(
+                                                () ->
+                                                        new ConsulException(
+                                                                404,
+                                                                "unknown service ID: "
+                                                                        + call.argument())))
                         .agentService());
     }
 
     private void healthById(ConsulCall call, HostAgent agent) {
         List<CatalogJson> found =
-                agent.service(call.requiredArgument("serviceID")).map(this::json).stream().toList();
+                agent
+                        .service(call.requiredArgument("serviceID"))
+                        .map(entry -> json(call, entry))
+                        .stream()
+                        .toList();
         respondHealth(
                 call,
                 found,
@@ -131,7 +138,7 @@ public record AgentReadRoutes(String datacenter, AgentLocator agents) {
     private void healthByName(ConsulCall call, HostAgent agent) {
         String name = call.requiredArgument("service name");
         List<CatalogJson> found =
-                decode(agent.instances())
+                decode(call, agent.instances())
                         .filter(each -> each.instance().service().name().equals(name))
                         .toList();
         respondHealth(call, found, found.stream().map(AgentReadRoutes::health).toList());

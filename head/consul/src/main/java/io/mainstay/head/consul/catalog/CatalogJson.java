@@ -2,6 +2,7 @@ package io.mainstay.head.consul.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.head.consul.wire.GoDuration;
 import io.mainstay.head.consul.wire.ResponseFields;
 import io.mainstay.registry.api.ConsulCheck;
@@ -16,17 +17,28 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Renders the nodes, services and checks of one instance.
-record CatalogJson(String datacenter, ConsulInstance instance, long createIndex, long modifyIndex) {
+record CatalogJson(
+        String datacenter,
+        SecretRedactor redactor,
+        ConsulInstance instance,
+        long createIndex,
+        long modifyIndex) {
     private static final Map<String, String> SAMPLE_MAP = Map.of("", ":0");
+
+    /// The output of an HTTP check that got a response: its method, URL and status.
+    private static final Pattern HTTP_OUTPUT = Pattern.compile("(HTTP \\S+ )(\\S+)(: \\d+)");
 
     /// Defines the selectors of filters.
     static final CatalogJson SAMPLE =
             new CatalogJson(
                     "",
+                    SecretRedactor.NONE,
                     new ConsulInstance(
                             "",
                             new ConsulNode("", "", "", SAMPLE_MAP, SAMPLE_MAP, false),
@@ -46,8 +58,8 @@ record CatalogJson(String datacenter, ConsulInstance instance, long createIndex,
                     0,
                     0);
 
-    CatalogJson(String datacenter, CatalogEntry entry) {
-        this(datacenter, entry.instance(), entry.createIndex(), entry.modifyIndex());
+    CatalogJson(String datacenter, SecretRedactor redactor, CatalogEntry entry) {
+        this(datacenter, redactor, entry.instance(), entry.createIndex(), entry.modifyIndex());
     }
 
     static ResponseFields sampleCheck() {
@@ -194,7 +206,7 @@ record CatalogJson(String datacenter, ConsulInstance instance, long createIndex,
                 .with("Name", check.name())
                 .with("Status", check.status().externalName())
                 .with("Notes", check.notes())
-                .with("Output", check.output())
+                .with("Output", output(check))
                 .with("ServiceID", isOfService ? service.id() : "")
                 .with("ServiceName", isOfService ? service.name() : "")
                 .with("ServiceTags", isOfService ? service.tags() : List.of())
@@ -205,7 +217,18 @@ record CatalogJson(String datacenter, ConsulInstance instance, long createIndex,
                 .withIndexes(createIndex, modifyIndex);
     }
 
-    private static ResponseFields definition(ConsulCheck.Definition definition) {
+    private String output(ConsulCheck check) {
+        if (redactor != SecretRedactor.SECRETS
+                || !check.definition().target().address().contains("://")) {
+            return check.output();
+        }
+        Matcher parts = HTTP_OUTPUT.matcher(check.output());
+        return parts.matches()
+                ? parts.group(1) + redactor.url(parts.group(2)) + parts.group(3)
+                : redactor.error(check.output());
+    }
+
+    private ResponseFields definition(ConsulCheck.Definition definition) {
         if (definition.equals(ConsulCheck.Definition.NONE)) {
             return new ResponseFields();
         }
@@ -217,16 +240,19 @@ record CatalogJson(String datacenter, ConsulInstance instance, long createIndex,
                                 Collectors.groupingBy(
                                         header -> header[0],
                                         Collectors.mapping(
-                                                header -> header[1], Collectors.toList())));
+                                                header -> redactor.value(header[1]),
+                                                Collectors.toList())));
         return new ResponseFields()
                 .withOptional("Interval", duration(definition.intervalMs()))
                 .withOptional("Timeout", duration(definition.timeoutMs()))
                 .withOptional(
                         "DeregisterCriticalServiceAfter", duration(definition.deregisterAfterMs()))
-                .withOptional(target.address().contains("://") ? "HTTP" : "TCP", target.address())
+                .withOptional(
+                        target.address().contains("://") ? "HTTP" : "TCP",
+                        redactor.url(target.address()))
                 .withOptional("Method", target.method())
                 .withOptional("Header", headers)
-                .withOptional("Body", target.body())
+                .withOptional("Body", redactor.value(target.body()))
                 .withOptional("TLSSkipVerify", target.skipsTlsVerification());
     }
 

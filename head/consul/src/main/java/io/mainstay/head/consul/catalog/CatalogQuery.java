@@ -1,5 +1,6 @@
 package io.mainstay.head.consul.catalog;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.head.consul.http.ConsulCall;
 import io.mainstay.head.consul.wire.KeyedResponse;
 import io.mainstay.head.consul.wire.ResponseFields;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 /// @param near the node that is listed first
 record CatalogQuery(
         String datacenter,
+        SecretRedactor redactor,
         CatalogSnapshot snapshot,
         String argument,
         List<String> tags,
@@ -45,7 +47,7 @@ record CatalogQuery(
                                 snapshot.entries().filter(this::isNear),
                                 snapshot.entries().filter(entry -> !isNear(entry)));
         return entries.filter(entry -> hasMeta(entry.instance().node()))
-                .map(entry -> new CatalogJson(datacenter, entry));
+                .map(entry -> new CatalogJson(datacenter, redactor, entry));
     }
 
     private boolean isNear(CatalogEntry entry) {
@@ -82,7 +84,9 @@ record CatalogQuery(
                         each ->
                                 records.get(nodeKey(each)) instanceof RegisteredInstance record
                                         ? new CatalogJson(
-                                                datacenter, CatalogEntry.effective(record))
+                                                datacenter,
+                                                redactor,
+                                                CatalogEntry.effective(record))
                                         : each);
     }
 

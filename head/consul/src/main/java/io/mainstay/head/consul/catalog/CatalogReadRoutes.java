@@ -100,6 +100,7 @@ public record CatalogReadRoutes(
                                     CatalogQuery query =
                                             new CatalogQuery(
                                                     datacenter,
+                                                    call.redactor(),
                                                     snapshot,
                                                     call.argument(),
                                                     call.parameters("tag"),

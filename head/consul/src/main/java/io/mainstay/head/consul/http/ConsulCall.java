@@ -5,6 +5,7 @@ import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.common.Result;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.consul.wire.ConsulException;
@@ -50,7 +51,7 @@ public final class ConsulCall {
     private final HttpServerRequest request;
     private final Context loop = Vertx.currentContext();
     private final Authenticator authenticator;
-    private final Principal principal;
+    private Principal principal;
     private final String argument;
     private final String namespace;
     private Consumer<Principal> permission = _ -> {};
@@ -152,6 +153,11 @@ public final class ConsulCall {
             throw new ConsulException(403, "ACL not found");
         }
         permission.accept(current);
+        principal = current;
+    }
+
+    public SecretRedactor redactor() {
+        return SecretRedactor.of(principal);
     }
 
     public void readBody(int maxBytes, Consumer<byte[]> onBody) {
@@ -248,7 +254,7 @@ public final class ConsulCall {
 
     /// Returns all that decides the body of a read, apart from the state.
     List<String> cacheKey() {
-        List<String> key = new ArrayList<>(List.of(namespace, request.path()));
+        List<String> key = new ArrayList<>(List.of(namespace, redactor().name(), request.path()));
         request.params(true)
                 .forEach(
                         (name, value) -> {

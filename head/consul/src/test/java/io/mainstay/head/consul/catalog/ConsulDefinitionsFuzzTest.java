@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.head.consul.wire.ConsulException;
 import io.mainstay.head.consul.wire.FilterExpression;
 import io.mainstay.head.consul.wire.RequestFields;
@@ -55,7 +56,11 @@ class ConsulDefinitionsFuzzTest {
                                             1,
                                             1);
                             assertThat(ConsulAttributes.declared(stored)).isEqualTo(instance);
-                            new CatalogJson("dc1", CatalogEntry.effective(stored)).health();
+                            new CatalogJson(
+                                            "dc1",
+                                            SecretRedactor.SECRETS,
+                                            CatalogEntry.effective(stored))
+                                    .health();
                         });
     }
 
