@@ -36,6 +36,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 import java.net.URLEncoder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +111,25 @@ record MarkerPlanter(SecuredNode node, String service) {
                 "consul",
                 "PUT",
                 "/v1/agent/service/register",
-                "{'Name':'marked','ID':'marked','Address':'127.0.0.1','Port':1,'Meta':{'a':'%s'},'Check':{'HTTP':'http://%s/health','Interval':'1h','Status':'passing','Header':{'Authorization':['%s']}}}"
-                        .formatted(Marker.INSTANCE, service, Marker.CHECK_HEADER));
+                "{'Name':'marked','ID':'marked','Address':'127.0.0.1','Port':1,'Meta':{'a':'%s'},'Check':{'HTTP':'http://%s/health?token=%s','Interval':'1s','Status':'passing','Header':{'Authorization':['%s']}}}"
+                        .formatted(
+                                Marker.INSTANCE,
+                                service,
+                                Marker.CHECK_TARGET,
+                                Marker.CHECK_HEADER));
+        Conditions.await(
+                "the output of the check",
+                DEADLINE,
+                () ->
+                        Marker.in(node.asRoot("consul", "GET", "/v1/agent/checks", ""))
+                                .contains(Marker.CHECK_TARGET));
+        node.asRoot(
+                "consul",
+                "PUT",
+                "/v1/catalog/register",
+                "{'Node':'external','Address':'127.0.0.2','Check':{'Name':'external','Output':'HTTP GET #: 200 OK','Definition':{'HTTP':'#','Header':{'A':['$']},'Body':'$'}}}"
+                        .replace("#", url(Marker.CATALOG_CHECK))
+                        .replace("$", Marker.CATALOG_CHECK.toString()));
         put("/namespaces/" + DNS_NAMESPACE, "{}");
         // Without a check, an address is only data.
         String named = "{'Name':'named','Address':'%s.test','Port':1}";
@@ -254,10 +273,31 @@ record MarkerPlanter(SecuredNode node, String service) {
     }
 
     private void plantTransactions() throws Exception {
-        put(
-                "/jobs/marked",
-                "{'schedule':'0 0 29 2 *','target':'%s','payload':'%s'}"
-                        .formatted(url(Marker.JOB_TARGET), Marker.JOB_PAYLOAD));
+        String job =
+                "'target':'%s','payload':'%s'"
+                        .formatted(url(Marker.JOB_TARGET), Marker.JOB_PAYLOAD);
+        Conditions.await(
+                "a job that is due soon",
+                DEADLINE,
+                () ->
+                        node.http(
+                                                ROOT,
+                                                "http",
+                                                "PUT",
+                                                "/api/v1/jobs/marked",
+                                                "{'schedule':'%s',%s}"
+                                                        .formatted(
+                                                                Instant.now()
+                                                                        .plusSeconds(2)
+                                                                        .truncatedTo(
+                                                                                ChronoUnit.SECONDS),
+                                                                job))
+                                        .status()
+                                == 200);
+        Conditions.await(
+                "its run",
+                DEADLINE,
+                () -> node.api(ROOT, "GET /transactions", "", 200).contains("job-marked-"));
         node.asRoot(
                 "dtm",
                 "GET",
@@ -269,8 +309,13 @@ record MarkerPlanter(SecuredNode node, String service) {
                 "dtm",
                 "POST",
                 "/api/dtmsvr/submit",
-                "{'gid':'marked','trans_type':'saga','steps':[{'action':'%s','compensate':'%s'}],'payloads':['%s'],'branch_headers':{'Authorization':'%s'}}"
-                        .formatted(target, target, Marker.BRANCH_PAYLOAD, Marker.BRANCH_HEADER));
+                "{'gid':'marked','trans_type':'saga','steps':[{'action':'%s','compensate':'%s'}],'payloads':['%s'],'branch_headers':{'Authorization':'%s'},'custom_data':'{\\'a\\':\\'%s\\'}'}"
+                        .formatted(
+                                target,
+                                target,
+                                Marker.BRANCH_PAYLOAD,
+                                Marker.BRANCH_HEADER,
+                                Marker.CUSTOM_DATA));
         Conditions.await(
                 "a failed call",
                 DEADLINE,
@@ -288,7 +333,12 @@ record MarkerPlanter(SecuredNode node, String service) {
                 dtm + "registerBranch",
                 "{'gid':'compensated','trans_type':'tcc','branch_id':'01','confirm':'http://%s/a','cancel':'http://%s/mainstay/compensations/refund?token=%s','data':'{}'}"
                         .formatted(service, service, Marker.COMPENSATION_TOKEN));
-        node.asRoot("dtm", "POST", dtm + "abort", "{'gid':'compensated','trans_type':'tcc'}");
+        node.asRoot(
+                "dtm",
+                "POST",
+                dtm + "abort",
+                "{'gid':'compensated','trans_type':'tcc','rollback_reason':'%s: declined'}"
+                        .formatted(Marker.ROLLBACK_REASON));
         node.asRoot(
                 "dtm",
                 "POST",
@@ -316,7 +366,7 @@ record MarkerPlanter(SecuredNode node, String service) {
                         .replace("$", Marker.ROUTE_PREDICATE.toString())
                         .replace("#", service));
         String filters =
-                "'AddRequestHeader=X-A,$','AddRequestHeadersIfNotPresent=X-B:$','AddRequestParameter=a,$','AddResponseHeader=X-C,$','SetResponseHeader=X-D,$','RewriteRequestBody=a,$','SetRequestBodyField=a,$','Mirror=http://#/?key=$','SetRequestUri=http://#/$?key=$'"
+                "'RewritePath=/marked/(?<rest>.*),/v1?key=$',{'name':'CircuitBreaker','args':{'name':'marked','fallbackUri':'forward:/published?token=$'}},'AddRequestHeader=X-A,$','AddRequestHeadersIfNotPresent=X-B:$','AddRequestParameter=a,$','AddResponseHeader=X-C,$','SetResponseHeader=X-D,$','RewriteRequestBody=a,$','SetRequestBodyField=a,$','Mirror=http://#/?key=$','SetRequestUri=http://#/$?key=$'"
                         .replace("$", Marker.ROUTE_FILTER.toString())
                         .replace("#", service);
         put(

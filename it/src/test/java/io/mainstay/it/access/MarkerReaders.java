@@ -68,6 +68,9 @@ final class MarkerReaders {
                             "kv/?recurse&",
                             "health/service/marked?",
                             "health/checks/marked?",
+                            "health/state/any?",
+                            "health/node/external?",
+                            "agent/health/service/name/marked?",
                             "catalog/service/marked?",
                             "agent/services?",
                             "agent/checks?")) {

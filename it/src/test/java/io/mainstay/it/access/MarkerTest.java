@@ -203,7 +203,25 @@ class MarkerTest {
         node.createTeamUser(user, role.name(), "team-a");
         node.permit(user);
 
-        assertThat(readAll(user)).containsOnlyKeys(Marker.PUBLISHED);
+        assertThat(readAll(READERS, user)).containsOnlyKeys(Marker.PUBLISHED);
+    }
+
+    @Test
+    void anonymousCallerOfAnOpenAdminPortIsSubjectToAclsAndReadsNoSecrets() throws Exception {
+        node.api(ROOT, "PUT /access", "{'open':['http','zookeeper']}", 200);
+        try {
+            assertThat(readAll(admin.all(), ""))
+                    .containsOnlyKeys(Marker.INSTANCE, Marker.ZNODE, Marker.CACHE_ENTRY);
+            node.api("", "PUT /coordination/znodes?path=/guarded", "{'text':'overwritten'}", 403);
+            node.api("", "POST /coordination/znodes/import", "{'zxid':1,'items':[]}", 403);
+            node.api(
+                    "",
+                    "PUT /gateway/routes/marked",
+                    "{'uri':'lb://shop','predicates':['Path=/marked/**'],'metadata':{'api-key':'***'}}",
+                    403);
+        } finally {
+            node.api(ROOT, "PUT /access", "{'close':['http','zookeeper']}", 200);
+        }
     }
 
     @Test
@@ -211,7 +229,10 @@ class MarkerTest {
         node.createUser("searcher", "VIEWER");
 
         for (String search :
-                List.of("/transactions?search=MARK", "/gateway/routes?name=MARKROUTE")) {
+                List.of(
+                        "/transactions?search=MARK",
+                        "/transactions?search=MARKCUSTOM",
+                        "/gateway/routes?name=MARKROUTE")) {
             assertThat(node.api(ROOT, "GET " + search, "", 200)).contains("\"marked\"");
             assertThat(node.api("searcher", "GET " + search, "", 200)).doesNotContain("\"marked\"");
         }
@@ -226,7 +247,7 @@ class MarkerTest {
 
     private static void assertReadsExactly(String user, Role role) throws Exception {
         node.permit(user);
-        Map<Marker, List<String>> found = readAll(user);
+        Map<Marker, List<String>> found = readAll(READERS, user);
         List<Marker> allowed =
                 Stream.of(Marker.values()).filter(marker -> marker.readers.contains(role)).toList();
 
@@ -239,9 +260,9 @@ class MarkerTest {
     }
 
     /// Returns the requests that have shown each marker.
-    private static Map<Marker, List<String>> readAll(String user) {
+    private static Map<Marker, List<String>> readAll(List<Reader> readers, String user) {
         Map<Marker, List<String>> found = new EnumMap<>(Marker.class);
-        for (Reader reader : READERS) {
+        for (Reader reader : readers) {
             for (Marker marker : Marker.in(read(reader, user))) {
                 found.computeIfAbsent(marker, _ -> new ArrayList<>())
                         .add(reader.listener() + " " + reader.request());

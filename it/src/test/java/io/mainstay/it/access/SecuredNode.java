@@ -82,9 +82,13 @@ final class SecuredNode implements AutoCloseable {
         return "http://127.0.0.1:" + port(listener) + path;
     }
 
+    /// @param user empty for no credentials
     /// @param json with `'` for `"`; empty for no body
     TestHttp.Response http(String user, String listener, String method, String path, String json)
             throws Exception {
+        if (user.isEmpty()) {
+            return TestHttp.call(method, url(listener, path), json.replace('\'', '"'));
+        }
         return TestHttp.call(
                 method,
                 url(listener, path),

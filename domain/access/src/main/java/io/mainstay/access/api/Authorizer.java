@@ -69,8 +69,14 @@ public final class Authorizer {
         return decide(principal, action, resource).isAllowed();
     }
 
+    /// Returns whether the principal may perform an action in any namespace.
+    static boolean hasAction(Principal principal, Action action) {
+        return rolesFor(action).contains(principal.role())
+                && !(action == Action.READ_SECRET && principal.equals(Principal.UNAUTHENTICATED));
+    }
+
     private static Decision decide(Principal principal, Action action, Resource resource) {
-        if (!rolesFor(action).contains(principal.role())) {
+        if (!hasAction(principal, action)) {
             return Decision.DENIED_BY_ROLE;
         }
         return resource.namespace().isEmpty() || principal.canAccess(resource.namespace())

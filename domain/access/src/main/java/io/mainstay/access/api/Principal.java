@@ -29,6 +29,10 @@ public record Principal(
     /// The principal of every caller on a loopback node without users.
     public static final Principal ANONYMOUS = new Principal("", Role.ADMIN);
 
+    /// The principal of a caller without credentials on an open admin port, once users exist. ACLs
+    /// apply to it, and it reads no secrets.
+    public static final Principal UNAUTHENTICATED = new Principal("", Role.OPERATOR);
+
     public Principal {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);

@@ -3,7 +3,7 @@ package io.mainstay.access.api;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Masks the fields of routes, jobs and transactions that may hold credentials, as far as the caller's role requires.
+/// Masks the fields of routes, jobs, transactions and health checks that may hold credentials, as far as the caller's role requires.
 public enum SecretRedactor {
     /// Redacts nothing.
     NONE,
@@ -21,7 +21,7 @@ public enum SecretRedactor {
 
     /// Addresses that have only the names of the node's own resources.
     private static final Pattern LOCAL =
-            Pattern.compile("((queue|message|topic|topic\\+bytes)://|forward:)[^@]*");
+            Pattern.compile("(queue|message|topic|topic\\+bytes)://[^@]*|forward:[^@?]*");
 
     /// The URL that our Spring library registers. With the token, anyone can run the compensation.
     private static final Pattern COMPENSATION_TOKEN =
@@ -29,12 +29,10 @@ public enum SecretRedactor {
 
     /// @param caller may already see the resource that has the fields
     public static SecretRedactor of(Principal caller) {
-        if (Authorizer.rolesFor(Action.BYPASS_ACLS).contains(caller.role())) {
+        if (Authorizer.hasAction(caller, Action.BYPASS_ACLS)) {
             return NONE;
         }
-        return Authorizer.rolesFor(Action.READ_SECRET).contains(caller.role())
-                ? PROTECTED
-                : SECRETS;
+        return Authorizer.hasAction(caller, Action.READ_SECRET) ? PROTECTED : SECRETS;
     }
 
     /// Returns whether the caller may read the payload of a branch with this address.
@@ -50,6 +48,9 @@ public enum SecretRedactor {
     public String url(String url) {
         if (this == PROTECTED) {
             return COMPENSATION_TOKEN.matcher(url).replaceFirst("$1" + MASK);
+        }
+        if (this == SECRETS && url.startsWith("forward:") && url.contains("?")) {
+            return url(url.substring(0, url.indexOf('?'))) + "?" + MASK;
         }
         Matcher parts = URL.matcher(url);
         if (this == NONE || LOCAL.matcher(url).matches() || !parts.matches()) {

@@ -129,8 +129,17 @@ final class AdminCalls implements Handler<HttpServerRequest> {
             authorize(request, signedIn, true, route, parts);
         } else {
             gate.authenticate(
-                    request, principal -> authorize(request, principal, false, route, parts));
+                    request,
+                    principal ->
+                            authorize(request, restrictAnonymous(principal), false, route, parts));
         }
+    }
+
+    /// A caller without credentials is an ADMIN only while there are no users.
+    private Principal restrictAnonymous(Principal principal) {
+        return principal.name().isEmpty() && access.isAuthRequired()
+                ? Principal.UNAUTHENTICATED
+                : principal;
     }
 
     /// Omits the Basic challenge for console requests. It would open the browser's login dialog,

@@ -304,7 +304,7 @@ final class GatewayCalls {
             RouteNamespaceGuard.checkRoutes(scope, current, routes);
             next = scope.replaceRoutes(current, routes);
         }
-        AnonymousScriptGuard.check(request, current, next);
+        AnonymousRouteGuard.check(request, current, next);
         RouteNamespaceGuard.checkQuotas(request.access(), current, next);
         return next;
     }

@@ -85,7 +85,7 @@ final class RouteEditCalls {
             RoutePlan next = withRoute(base, route);
             RouteNamespaceGuard.checkRoutes(scope, base, List.of(route));
             precondition.check(versions, route.id());
-            AnonymousScriptGuard.check(request, base, next);
+            AnonymousRouteGuard.check(request, base, next);
             RouteNamespaceGuard.checkQuotas(request.access(), base, next);
             return next;
         }

@@ -56,7 +56,14 @@ enum RouteRedactor {
                     """);
 
     private static final Pattern HEADER = Pattern.compile("^([+-] [^ :]+: ).*", Pattern.DOTALL);
-    private static final Pattern QUERY = Pattern.compile("\\?.*", Pattern.DOTALL);
+
+    /// A rewritten path has its `?` encoded.
+    private static final Pattern QUERY = Pattern.compile("(\\?|%3[Ff]).*", Pattern.DOTALL);
+
+    /// The query of a path in a shown argument. Skips the usual `?` of a regular expression: that of
+    /// a group, and a quantifier before a slash, a group or the end.
+    private static final Pattern ARGUMENT_QUERY =
+            Pattern.compile("(?<!\\()\\?(?=[\\w{%]|\\$[\\\\{\\d]).*", Pattern.DOTALL);
 
     private final SecretRedactor secrets;
 
@@ -80,11 +87,22 @@ enum RouteRedactor {
     /// Redacts a predicate or filter that is already formatted.
     String redactClause(String text) {
         Clause clause = Clause.of(text);
-        return redacts(clause) ? redactClause(clause) : text;
+        if (!redacts(clause)) {
+            return text;
+        }
+        return SHOWN.contains(clause.name()) ? maskQuery(text) : redactClause(clause);
     }
 
     boolean redacts(Clause clause) {
-        return this != NONE && !clause.args().isEmpty() && !SHOWN.contains(clause.name());
+        if (this == NONE || clause.args().isEmpty()) {
+            return false;
+        }
+        return !SHOWN.contains(clause.name())
+                || clause.args().values().stream().anyMatch(ARGUMENT_QUERY.asPredicate());
+    }
+
+    private static String maskQuery(String argument) {
+        return ARGUMENT_QUERY.matcher(argument).replaceFirst("?" + MASK);
     }
 
     Clause redactArguments(Clause clause) {
@@ -92,6 +110,10 @@ enum RouteRedactor {
             return clause;
         }
         LinkedHashMap<String, String> args = new LinkedHashMap<>();
+        if (SHOWN.contains(clause.name())) {
+            clause.args().forEach((key, value) -> args.put(key, maskQuery(value)));
+            return new Clause(clause.name(), args);
+        }
         clause.args()
                 .forEach(
                         (key, value) -> {

@@ -94,7 +94,7 @@ final class RouteVersionCalls {
         long revision = parseRevision("revision", request.pathParam(0));
         long expected = queryRevision(request, "ifRevision");
         PlanVersion target = find(gateway.versions(), revision);
-        if (target == null && (expected >= 0 || AnonymousScriptGuard.appliesTo(request))) {
+        if (target == null && (expected >= 0 || AnonymousRouteGuard.appliesTo(request))) {
             respondNotFound(request, "revision " + revision);
             return;
         }
@@ -105,7 +105,7 @@ final class RouteVersionCalls {
                 () -> {
                     // This replica may lag, so a version that it lacks could still be restored.
                     if (target != null) {
-                        AnonymousScriptGuard.check(
+                        AnonymousRouteGuard.check(
                                 request, gateway.versions().getLast().plan(), target.plan());
                         RouteNamespaceGuard.checkQuotas(
                                 request.access(),

@@ -35,6 +35,21 @@ class RouteRedactorTest {
     }
 
     @Test
+    void queryInAShownArgumentIsMasked() {
+        RouteRedactor redactor = RouteRedactor.VALUES;
+        String rewrite = "RewritePath=/a/?(?<rest>.*),/v1/${rest}";
+
+        assertThat(redactor.redacts(Clause.of(rewrite))).isFalse();
+        assertThat(redactor.redactClause(rewrite + "?key=s3cret")).isEqualTo(rewrite + "?***");
+        assertThat(redactor.redactClause(Clause.of(rewrite + "?s3cret")))
+                .isEqualTo(rewrite + "?***");
+        assertThat(redactor.redactUrl("forward:/sorry?token=s3cret"))
+                .isEqualTo("forward:/sorry?***");
+        assertThat(redactor.redactChanges(List.of("+ GET /v1%3Fkey=s3cret")))
+                .containsExactly("+ GET /v1?***");
+    }
+
+    @Test
     void userWhoCanChangeRoutesSeesValues() {
         RouteRedactor veil = RouteRedactor.of(new Principal("root", Role.OPERATOR));
         assertThat(veil.redactClause(Clause.of("SetRequestHeader=X-Key,s3cret")))

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.gateway;
 
+import static io.mainstay.access.api.SecretRedactor.MASK;
+
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -9,18 +11,20 @@ import io.mainstay.head.http.router.AdminRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/// Keeps a caller without credentials from reading Redis through a route. An open admin port lets it
-/// change routes, but Redis requires a login once any user exists.
-final class AnonymousScriptGuard {
+/// Limits the route changes of a caller without credentials, which an open admin port accepts. Once
+/// any user exists, such a caller may read neither Redis keys nor the secrets in routes.
+final class AnonymousRouteGuard {
 
-    private AnonymousScriptGuard() {}
+    private AnonymousRouteGuard() {}
 
     static boolean appliesTo(AdminRequest request) {
         return request.principal().name().isEmpty() && request.access().isAuthRequired();
     }
 
-    /// Rejects a change that adds or changes anything that runs a request script.
+    /// Rejects a change that adds or changes anything that runs a request script, or that
+    /// writes masked values back.
     static void check(AdminRequest request, RoutePlan current, RoutePlan next)
             throws RouteNamespaceGuard.Violation {
         if (!appliesTo(request)) {
@@ -30,8 +34,8 @@ final class AnonymousScriptGuard {
         boolean keepsSharedParts =
                 next.defaultFilters().equals(current.defaultFilters())
                         && next.settings().equals(current.settings());
-        Set<RouteDefinition> unchanged =
-                keepsSharedParts ? new HashSet<>(current.routes()) : Set.of();
+        Set<RouteDefinition> stored = new HashSet<>(current.routes());
+        Set<RouteDefinition> unchanged = keepsSharedParts ? stored : Set.of();
         if (hasScript(next.defaultFilters())
                 || next.routes().stream()
                         .anyMatch(
@@ -44,6 +48,24 @@ final class AnonymousScriptGuard {
                     "changing a route that runs a RequestScript requires a user, because the script can read Redis keys",
                     "the credentials of an ADMIN or OPERATOR");
         }
+        for (RouteDefinition route : next.routes()) {
+            if (!stored.contains(route) && hasMask(route)) {
+                throw new RouteNamespaceGuard.Violation(
+                        403,
+                        "masked",
+                        "route '%s' contains %s, which a caller without credentials gets in place of a secret"
+                                .formatted(route.id(), MASK),
+                        "the real values, or the credentials of an ADMIN or OPERATOR");
+            }
+        }
+    }
+
+    private static boolean hasMask(RouteDefinition route) {
+        return route.uri().contains(MASK)
+                || route.metadata().containsValue(MASK)
+                || Stream.concat(route.predicates().stream(), route.filters().stream())
+                        .flatMap(clause -> clause.args().values().stream())
+                        .anyMatch(value -> value.contains(MASK));
     }
 
     private static boolean hasScript(List<Clause> filters) {
