@@ -1,27 +1,32 @@
 # Assigns test classes to areas. Reads scripts/test-areas and then the paths of the test sources,
-# and prints the area, the module and the class name for each.
+# and prints the area, the module and the class name for each. The area is "none" if there is none.
 
-function matches(word, path, name) {
-    if (word ~ /\/[A-Z]/) return index(path "$", "/" word "Test$")
-    if (word ~ /^[A-Z]/) return index(name, word)
-    return index(path, "/" word "/")
+function tag_of(file, line, tag) {
+    tag = ""
+    while (tag == "" && (getline line < file) > 0) if (line ~ /^@Tag\("[a-z-]+"\)/) {
+        split(line, quoted, "\"")
+        tag = quoted[2]
+    }
+    close(file)
+    return tag
+}
+
+function area_of_package(name) {
+    while (sub(/\.[^.]*$/, "", name)) if (name in areas) return areas[name]
+    return "none"
 }
 
 NR == FNR {
-    if ($1 !~ /^#/) for (i = 2; i <= NF; i++) {
-        words[++count] = $i
-        areas[count] = $1
-    }
+    if ($1 ~ /^[a-z]/) for (i = 3; $i != "|"; i++) areas["io.mainstay." $i] = $1
     next
 }
 
 {
+    area = tag_of($0)
     sub(/^\.\//, "")
     sub(/\.java$/, "")
     split($0, parts, "/src/test/java/")
-    name = class = parts[2]
-    sub(/.*\//, "", name)
+    class = parts[2]
     gsub(/\//, ".", class)
-    for (i = 1; i < count && !matches(words[i], parts[2], name); i++) continue
-    print areas[i], parts[1], class
+    print (area == "" ? area_of_package(class) : area), parts[1], class
 }

@@ -1,4 +1,4 @@
-# Appends the result and its seconds to each line of scripts/test-areas.awk, from Surefire's reports
+# Appends the result and its seconds to each line of scripts/test-classes, from Surefire's reports
 # in the directory -v reports. A result is passed, failed, skipped (for a missing tool) or pending.
 
 function exists(file,    line, status) {

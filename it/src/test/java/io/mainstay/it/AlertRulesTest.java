@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -17,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Runs `promtool test rules` on the cases in `alert-cases.txt`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster")
 class AlertRulesTest {
 
     @Test

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.server.Main;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /// Tests that dtm's gids stay known beyond `transactions.keep`.
+@Tag("transactions")
 class ArchivedOutcomesTest {
     private static final int WORKFLOWS = 300;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 
 /// Tests `mainstay backup` of a node under client load, and `mainstay restore` of the result.
+@Tag("cluster-storage")
 class BackupTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -177,7 +180,7 @@ class BackupTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void incompleteBackupIsRejectedAndNothingIsReplaced() throws Exception {
         Path whole = backup("whole.backup");
         assertThat(run("restore", "--check", whole.toString()).output()).contains("is complete");
@@ -214,7 +217,7 @@ class BackupTest {
     /// The restore reads from a pipe, so the test can keep it half-finished for as long as it
     /// needs.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void killedRestoreLeavesNoNodeAndCanBeRepeated() throws Exception {
         byte[] whole = Files.readAllBytes(backup("killed.backup"));
         Path pipe = directory.resolve("pipe");
@@ -250,7 +253,7 @@ class BackupTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void clientThatDisconnectsMidBackupDoesNotBlockTheNextBackup() throws Exception {
         try (Socket socket = new Socket("127.0.0.1", port())) {
             socket.setReceiveBufferSize(4096);

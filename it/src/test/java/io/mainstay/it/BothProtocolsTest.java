@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.client.ClientOptions;
@@ -28,6 +29,7 @@ import java.util.regex.Pattern;
 
 /// Tests that Eureka and the streaming protocol share one registry: an instance registered over
 /// either one, and each change to it, is visible over both.
+@Tag("registry")
 class BothProtocolsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Every public class of the client libraries is used by a test.
+@Tag("cluster")
 class ClientCoverageTest {
 
     private static final Path ROOT = Path.of(System.getProperty("mainstay.root", ".."));

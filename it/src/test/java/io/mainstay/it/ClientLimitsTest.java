@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,6 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Uses the client libraries and the commands of the guide to locks at their documented limits.
+@Tag("cluster")
 class ClientLimitsTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

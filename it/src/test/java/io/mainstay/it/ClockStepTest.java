@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -33,7 +35,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Steps the clock of a node's process with libfaketime.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("clocks")
 class ClockStepTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /// Runs CLI commands against a real node as a user or a script would, each in its own process.
+@Tag("cluster")
 class CommandsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -52,7 +55,7 @@ class CommandsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void standardInputBecomesMessagesInTheirOrder() throws Exception {
         CliRunner program = new CliRunner(directory);
         assertThat(program.run(environment(), "queue", "create", "lines").exitCode()).isZero();
@@ -70,7 +73,7 @@ class CommandsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void savedServerIsSelectedByName() throws Exception {
         CliRunner program = new CliRunner(directory);
         Map<String, String> noServer = Map.of("XDG_CONFIG_HOME", directory.toString());
@@ -98,7 +101,7 @@ class CommandsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void controlCStopsTailSilentlyAndDeletesItsQueue() throws Exception {
         CliRunner.RunningCommand tail =
                 new CliRunner(directory).start(environment(), null, "tail", "amq.topic");
@@ -122,7 +125,7 @@ class CommandsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void controlCStopsWatchSilently() throws Exception {
         CliRunner.RunningCommand watch =
                 new CliRunner(directory).start(environment(), null, "registry", "watch");

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
@@ -25,7 +27,8 @@ import java.util.Base64;
 
 /// Operates the Documents page on one of three nodes, with Nacos clients on the others. Saves each view in
 /// both themes to `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleDocumentsTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.etcd.EtcdJsonClient;
@@ -12,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Operates the pages of etcd and Consul. Saves their views to `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleKvTest {
     private static final String MARKUP = "<b>a/?&%</b>";
 

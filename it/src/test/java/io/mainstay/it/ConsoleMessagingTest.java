@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AlreadyClosedException;
@@ -34,7 +36,8 @@ import java.util.Map;
 
 /// Tests the console's messaging pages in a real browser, against one node with users and with
 /// RabbitMQ's Java client. The browser is signed in as an operator.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleMessagingTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

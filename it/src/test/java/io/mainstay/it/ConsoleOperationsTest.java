@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.ConnectionFactory;
@@ -44,7 +46,8 @@ import java.util.stream.IntStream;
 
 /// Operates the pages of topics, transactions, jobs and routes on three nodes with a shop's data.
 /// Saves each page in both themes to `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleOperationsTest {
     private static final String ORDER =
             "{\"id\":9007199254740993,\"total\":%d.10,\"note\":\"<b>gift</b>\",\"items\":[{\"sku\":\"mug-7\",\"count\":2}],\"tags\":[]}";

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -66,7 +67,7 @@ abstract class ConsoleOverviewCases extends ConsoleCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void massExpiryShowsOneBannerAndNoFalseEmptyState() throws Exception {
         browser.awaitText(".health", "Healthy.");
         // Their port accepts connections. So they all miss heartbeats before any lease expires, but
@@ -102,7 +103,7 @@ abstract class ConsoleOverviewCases extends ConsoleCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void lostConnectionIsReportedAndRestored() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.redis.RawRedisSocket;
@@ -20,7 +22,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /// Tests the console's languages, its tiles and highlighting, and how it shows Nacos services and replicas.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsolePresentationTest {
 
     @AutoClose private static HeadlessBrowser browser;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.stomp.RawStompClient;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Checks that the console names the protocol of a messaging connection.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleProtocolsTest {
     @Test
     void connectionIsListedWithItsProtocol(@TempDir Path home) throws Exception {

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
@@ -13,7 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Operates the Redis page on one of three nodes, with a client on another. Saves its views to `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleRedisTest {
 
     @Test

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.client.ClientOptions;
@@ -119,7 +120,7 @@ abstract class ConsoleRegistryCases extends ConsoleCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void listViewStateIsKeptInTheUrl() throws Exception {
         for (String app : new String[] {"ORDERS", "PAYMENT", "PRODUCT"}) {
             assertThat(eureka.register(app, app + "-1", LEASE_SECONDS)).isEqualTo(204);
@@ -181,7 +182,7 @@ abstract class ConsoleRegistryCases extends ConsoleCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void subscribersShowWithTheirSelectorsWhereThereAreAny() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");

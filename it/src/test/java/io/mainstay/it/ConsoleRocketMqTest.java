@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
@@ -19,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Operates the RocketMQ page and access keys. Saves each view to `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class ConsoleRocketMqTest {
 
     private final HeadlessBrowser browser = HeadlessBrowser.open();

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -26,7 +27,7 @@ abstract class ConsoleSignInCases extends ConsoleCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void usersOfMessagingSignInForMessagingOnly(@TempDir Path directory) throws Exception {
         try (NodeProcess open = NodeProcess.start(directory.resolve("open"))) {
             var made =

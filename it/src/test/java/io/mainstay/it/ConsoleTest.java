@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 
 /// Tests the console in a real browser against a real node. Each subject has its own file and runs
 /// as a nested class, so that all of them stay in one JVM and share the node and the browser.
+@Tag("console")
 class ConsoleTest {
 
     @SuppressWarnings("NullAway.Init")
@@ -53,14 +56,14 @@ class ConsoleTest {
     class Registry extends ConsoleRegistryCases {}
 
     @Nested
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     class Routes extends ConsoleRoutesCases {}
 
     @Nested
     class Transactions extends ConsoleTransactionsCases {}
 
     @Nested
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     class Topics extends ConsoleTopicsCases {}
 
     @Nested

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -27,7 +29,8 @@ import java.util.Set;
 
 /// Tests that a real node probes the ports of many instances that die at once. Everything runs on
 /// loopback.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class DeadInstancesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

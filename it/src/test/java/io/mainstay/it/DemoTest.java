@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -16,7 +18,8 @@ import java.util.List;
 
 /// Runs the short form of `mainstay demo`: stock Spring applications call each other through three
 /// nodes, and the node that they all use is killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("demo")
 class DemoTest {
 
     @TempDir Path directory;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.it.peer.ExpectedDifferences;
 import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.testkit.EurekaServerProcess;
@@ -17,7 +19,8 @@ import java.nio.file.Path;
 
 /// Sends the same script of calls to a real Spring Eureka server and to a node, and compares the
 /// responses.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class DifferentialTest {
     private static final int CALLS = 400;
 

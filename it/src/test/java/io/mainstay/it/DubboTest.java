@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -10,7 +12,8 @@ import java.nio.file.Path;
 
 /// Runs the example `dubbo`, with Apache Dubbo's registry on a node's ZooKeeper port, while a
 /// provider and the node are killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("zookeeper")
 class DubboTest {
 
     @TempDir Path directory;

@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,7 @@ import java.util.Map;
 
 /// Tests global transactions on a real node through the Java library, dtm's API and the CLI.
 @Timeout(900)
+@Tag("transactions")
 class GlobalTransactionsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

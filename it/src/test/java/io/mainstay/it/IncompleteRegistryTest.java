@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +40,7 @@ import javax.naming.directory.InitialDirContext;
 
 /// A node that cannot load the snapshot of one services group reports an error for that group's
 /// services and keys, and serves the other services.
+@Tag("registry")
 class IncompleteRegistryTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -17,7 +19,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Runs the unmodified npm package `eureka-js-client` against a node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class JsClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

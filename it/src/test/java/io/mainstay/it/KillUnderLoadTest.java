@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.TestScale;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /// Kills the node with SIGKILL while clients register. Every registration acknowledged with 204
 /// must survive.
+@Tag("registry")
 class KillUnderLoadTest {
     private static final int ROUNDS = TestScale.of(1, 10, 50);
     private static final int CLIENTS = 4;

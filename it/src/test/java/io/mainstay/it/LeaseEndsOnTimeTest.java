@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -16,6 +17,7 @@ import java.util.List;
 /// Tests the expiry of a 3 s lease whose holder stops sending heartbeats. The registry's own tests
 /// check the exact timing in virtual time. This test reports the real timing and fails only on
 /// absurd values.
+@Tag("registry")
 class LeaseEndsOnTimeTest {
     private static final int LEASE_SECONDS = 3;
     private static final Duration SANITY = Duration.ofSeconds(60);

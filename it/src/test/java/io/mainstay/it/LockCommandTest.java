@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -19,7 +21,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// `mainstay lock` never lets the work of its program outlive the lock.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("zookeeper")
 class LockCommandTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

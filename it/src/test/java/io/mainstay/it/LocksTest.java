@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,6 +40,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Tests locks and znodes through the admin API and the CLI, against a real node.
+@Tag("zookeeper")
 class LocksTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -144,7 +147,7 @@ class LocksTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aProgramRunsWhileItsLockIsHeld() throws Exception {
         Map<String, String> environment =
                 Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -22,7 +24,8 @@ import java.util.Set;
 
 /// Runs a node beside a real Spring Eureka server, as during a migration. An instance registered on
 /// either one must be visible on both.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class MigrationBridgeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LEASE_SECONDS = 3;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -33,7 +35,8 @@ import java.util.zip.GZIPInputStream;
 
 /// One node with a heap of 4 GiB holds a million Eureka instances, also after a crash.
 @Timeout(1_800)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry-large")
 class MillionInstancesTest {
     private static final int INSTANCES = 1_000_000;
     private static final int SERVICES = 1_000;

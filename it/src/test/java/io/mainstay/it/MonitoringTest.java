@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.BuiltinExchangeType;
@@ -41,6 +43,7 @@ import java.util.regex.Pattern;
 
 /// Tests the tools that monitor a node: RabbitMQ's dashboard, the Nagios checks (Debian's package
 /// `nagios-plugins-rabbitmq`), `mainstay doctor` and `mainstay status`.
+@Tag("cluster")
 class MonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -255,7 +258,7 @@ class MonitoringTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void nagiosChecksPass() throws Exception {
         Path checks = Path.of(TestTools.require("check_rabbitmq_server")).getParent();
         // The checks prepend "rabbit@" themselves.
@@ -287,7 +290,7 @@ class MonitoringTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void doctorTellsTheNodesOwnPortsFromOthers() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, String> ports =
@@ -340,7 +343,7 @@ class MonitoringTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void historyReportsTheKillAfterARestart() throws Exception {
         try (NodeProcess other = NodeProcess.start(directory.resolve("killed"))) {
             other.kill();

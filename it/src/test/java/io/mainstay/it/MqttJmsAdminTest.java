@@ -1,5 +1,6 @@
 package io.mainstay.it;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
@@ -35,6 +36,7 @@ import java.util.List;
 
 /// Lists and deletes MQTT and JMS state with the admin API and the CLI. The long run has four
 /// nodes, so that some calls go to a node without a replica.
+@Tag("mqtt")
 class MqttJmsAdminTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long HOUR_MS = 3_600_000;

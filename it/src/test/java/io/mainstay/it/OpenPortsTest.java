@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -22,7 +24,8 @@ import java.util.regex.Pattern;
 
 /// Tests which clients are rejected once a user is added, using a stock Eureka client without
 /// credentials.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("access")
 class OpenPortsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern HEARTBEATS = Pattern.compile("\"beats\":(\\d+)");

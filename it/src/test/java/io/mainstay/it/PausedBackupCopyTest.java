@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -29,7 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests that a node restored from a backup can start without calling the services that the
 /// original node calls.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-storage")
 class PausedBackupCopyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -15,7 +17,8 @@ import java.util.TreeSet;
 
 /// Tests that registrations survive a restart: they appear in the first response, with leases that
 /// have not expired.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class RestartKeepsRegistrationsTest {
     private static final int LEASE_SECONDS = 600;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -19,7 +21,8 @@ import java.util.regex.Pattern;
 
 /// Runs `mainstay demo sale` with few buyers while services and the node are killed. The databases
 /// must be consistent at the end.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("demo")
 class SaleTest {
 
     @TempDir Path directory;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -24,7 +26,8 @@ import java.util.stream.Stream;
 
 /// Runs the example `spring-amqp`: consumers of two stock Spring AMQP release lines share the
 /// orders of one queue, while a consumer and the node are killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-peers")
 class SpringAmqpTest {
     private static final int COUNT = 400;
     private static final List<String> QUEUES =

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -14,7 +16,8 @@ import java.util.TreeSet;
 
 /// Runs the example `spring-kafka`: stock Spring Kafka reads orders and writes payments in one
 /// transaction, while a consumer and the node are killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("kafka")
 class SpringKafkaTest {
     private static final int COUNT = 300;
 

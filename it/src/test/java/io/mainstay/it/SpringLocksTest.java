@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -13,7 +15,8 @@ import java.util.List;
 
 /// Runs the example `spring-locks`, which uses Spring Integration's `LockRegistry` and
 /// `LeaderInitiator` from our starter, while the leader stops.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("zookeeper")
 class SpringLocksTest {
 
     @TempDir Path directory;

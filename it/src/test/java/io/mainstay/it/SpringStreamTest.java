@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -16,7 +18,8 @@ import java.util.Map;
 
 /// Runs the example `spring-stream`: Spring Cloud Stream's RabbitMQ binder, with a consumer group
 /// of two instances from different release lines.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-peers")
 class SpringStreamTest {
     private static final int COUNT = 200;
     private static final int TRIES = 3;

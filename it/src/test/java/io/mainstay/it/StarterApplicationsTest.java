@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -22,7 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Runs applications of both Spring Boot release lines with our starter, beside a stock Eureka
 /// application.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class StarterApplicationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

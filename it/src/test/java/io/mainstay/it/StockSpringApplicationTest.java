@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -17,7 +19,8 @@ import java.util.Set;
 
 /// Runs complete stock Spring Boot applications of the current Spring Cloud release line beside one
 /// of an older line.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class StockSpringApplicationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +25,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Tests the Java client over TLS on a node with users.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry")
 class StreamingClientAccessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

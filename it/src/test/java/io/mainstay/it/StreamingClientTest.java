@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// Tests the Java client against a node in another process, under process and network faults.
+@Tag("registry")
 class StreamingClientTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int HISTORIES = Boolean.getBoolean("mainstay.long") ? 6 : 2;
@@ -130,7 +133,7 @@ class StreamingClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void killedClientExpiresAndTerminatedClientDeregisters() {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess killed = program("ends", "killed", 5_000);
@@ -145,7 +148,7 @@ class StreamingClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void shortPauseKeepsTheRegistrationAndClientReregistersAfterALongOne() throws Exception {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess sleeper = program("sleeps", "sleeper", 15_000)) {
@@ -262,7 +265,7 @@ class StreamingClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void slowReaderAffectsNoOtherClientAndConverges() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner = connect(node.grpcPort());
@@ -292,7 +295,7 @@ class StreamingClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void afterAnyHistoryAndAnyDisconnectsAllViewsAreEqual() throws Exception {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             history(seed);

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -24,7 +26,8 @@ import java.util.regex.Pattern;
 
 /// Grows one node into a cluster of three with the join commands that it prints. Any one node may
 /// then fail.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("demo")
 class ThreeNodesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int LEASE_SECONDS = 3_600;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +40,8 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests every port during and after a migration to TLS, with keys in OpenSSL's traditional formats.
 @Timeout(300)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("access")
 class TlsMigrationTest {
 
     private static final List<String> HTTP_PORTS =

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Tests TLS on both ports, configured with two keys, and clients that trust a private CA.
+@Tag("access")
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -34,7 +37,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), algorithm);
         InProcessCli program = new InProcessCli(Map.of());
@@ -64,7 +67,7 @@ class TlsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aStockApplicationRegistersOverTls() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         try (TestNode node = start(certificate);

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -30,9 +32,10 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 
 /// Tests the service map, the connections and the coordination pages in a browser. Leaves screenshots in `target/screenshots`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("console")
 class TrafficPagesTest {
 
     private HeadlessBrowser browser;

@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.cli.CliJson.list;
 import static io.mainstay.cli.CliJson.member;
 import static io.mainstay.it.ShopTraffic.TIMEOUT;
@@ -37,7 +39,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
 /// Checks the service map, the connections and the protocol metrics with stock clients.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster")
 class TrafficTest {
 
     private static final String PASSWORD = "a long password";

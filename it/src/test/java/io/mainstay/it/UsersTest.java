@@ -1,5 +1,7 @@
 package io.mainstay.it;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.TestScale;
@@ -22,7 +24,8 @@ import java.util.Map;
 import java.util.Set;
 
 /// Tests a real node with users: CLI commands, stock clients, restarts and kills.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("access")
 class UsersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROUNDS = TestScale.of(1, 10, 50);

@@ -1,5 +1,6 @@
 package io.mainstay.packaging;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs the manual's production release of the chart, with clients in another namespace and outside.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ChartProcessesTest {
 
     private static final String SERVICE = "mainstay-prod.infra.svc.cluster.local";

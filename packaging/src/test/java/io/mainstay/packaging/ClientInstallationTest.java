@@ -1,5 +1,6 @@
 package io.mainstay.packaging;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 
 /// Runs `./mainstay install-client` in a fresh checkout with the machine's default Java, then
 /// builds an external application against the installed artifacts.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ClientInstallationTest {
 
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();

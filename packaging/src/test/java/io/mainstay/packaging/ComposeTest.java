@@ -1,5 +1,6 @@
 package io.mainstay.packaging;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs the services of the Compose file from the container image, as Compose resolves them.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ComposeTest {
 
     private static final String PASSWORD = "a-password-of-some-length";

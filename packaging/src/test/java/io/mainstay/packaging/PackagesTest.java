@@ -1,5 +1,6 @@
 package io.mainstay.packaging;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.packaging.InstalledDistribution.Node;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 ///
 /// The data directory for the upgrade test was written by commit `aff6185`. Its queue `orders` has
 /// three messages, and one instance of `BILLING` is registered.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class PackagesTest {
 
     private static final int UNPRIVILEGED_UID = 65_534;

@@ -1,5 +1,6 @@
 package io.mainstay.packaging;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 
 /// Runs every command of the production checklist on four machines. The script `systemctl` of the
 /// test resources takes the place of systemd.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ProductionChecklistTest {
 
     private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)\n(.*?)```");

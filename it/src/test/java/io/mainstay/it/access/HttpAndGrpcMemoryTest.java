@@ -1,5 +1,6 @@
 package io.mainstay.it.access;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -48,7 +49,7 @@ import javax.net.ssl.TrustManagerFactory;
 /// More HTTP and gRPC clients than fit in a heap of 256 MiB. While they are connected, the node
 /// responds to health checks and accepts AMQP publishes.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class HttpAndGrpcMemoryTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int CONNECTIONS = 14_000;

@@ -1,5 +1,6 @@
 package io.mainstay.it.access;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.access.SecuredNode.DEADLINE;
 import static io.mainstay.it.access.SecuredNode.PASSWORD;
 import static io.mainstay.it.access.SecuredNode.ROOT;
@@ -311,7 +312,7 @@ class KafkaNamespacesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aShareGroupHasItsSettingsAndDeadLettersInItsNamespace() throws Exception {
         produce("team-a", "work");
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "workers");

@@ -1,5 +1,6 @@
 package io.mainstay.it.access;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.access.SecuredNode.DEADLINE;
 import static io.mainstay.it.access.SecuredNode.ROOT;
 
@@ -77,7 +78,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests logins with client certificates, JWTs and network rules, on every protocol of one node.
 @Timeout(300)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class LoginWithoutPasswordTest {
 
     /// The user that the certificate names.

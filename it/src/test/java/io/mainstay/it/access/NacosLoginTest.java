@@ -1,5 +1,6 @@
 package io.mainstay.it.access;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Logins on the Nacos ports, and the end of the access that they gave.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class NacosLoginTest {
     private static final String QUERY = "{'dataId':'secret','group':'G'}";
     private static final String DOCUMENT = "/v1/cs/configs?dataId=secret&group=G";

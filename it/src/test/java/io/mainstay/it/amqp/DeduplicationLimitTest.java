@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
@@ -25,7 +26,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntUnaryOperator;
 
 /// Fills a raft group's deduplication state, which needs a node of its own.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class DeduplicationLimitTest {
     private static final int TRANSACTIONS = 8;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -75,7 +76,7 @@ class DeduplicationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void transactionWithTooManyPublishersFails(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
@@ -349,7 +350,7 @@ class DeduplicationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void valuesThatDoNotFitInMemoryAreUniqueToo(AmqpTestContext amqp) throws Exception {
         int values = 101_000;
         Channel channel = amqp.confirmChannel();

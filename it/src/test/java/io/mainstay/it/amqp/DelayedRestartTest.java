@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -29,7 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Tests that messages pending in a delayed exchange survive a kill of the node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class DelayedRestartTest {
 
     private static final long AN_HOUR_MS = 3_600_000;

@@ -1,5 +1,7 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -38,7 +40,8 @@ import javax.sql.DataSource;
 /// Tests an outbox, a queue and an idempotent consumer while the node is killed with SIGKILL. Each
 /// row is enqueued once and in order, although many are resent. Each is processed once, although
 /// some are redelivered.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-faults")
 class ExactlyOnceTest {
 
     private static final int KILLS = 30;

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Tests a node whose free disk space falls below the watermark while clients publish and consume.
+@Tag("amqp-faults")
 class FullDiskTest {
     private static final Duration ALARM_TIMEOUT = Duration.ofMinutes(1);
     private static final int MESSAGES = 100;

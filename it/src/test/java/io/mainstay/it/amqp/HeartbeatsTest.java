@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Tests a network that silently drops all traffic. Both sides detect it only through heartbeats.
 @AmqpTest
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class HeartbeatsTest {
 
     /// Two heartbeats may be missed. No stall of the test machine may last that long.

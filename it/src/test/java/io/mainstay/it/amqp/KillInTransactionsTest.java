@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Kills the node with SIGKILL while transactions of several megabytes are committed. Each queue
 /// must have all of a transaction or none of it, and all of it if the commit was acknowledged.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class KillInTransactionsTest {
     private static final int ROUNDS = TestScale.of(1, 6, 30);
     private static final int PUBLISHERS = 2;

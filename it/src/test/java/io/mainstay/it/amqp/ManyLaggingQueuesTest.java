@@ -1,5 +1,7 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -35,7 +37,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Tests a fanout to many queues, with publishers that do not wait for confirms and one channel
 /// that consumes everything without acking. The node's heap is too small for the queues' indexes
 /// and that channel's unacked messages.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-faults")
 class ManyLaggingQueuesTest {
 
     private static final String HEAP = "-Xmx256m";

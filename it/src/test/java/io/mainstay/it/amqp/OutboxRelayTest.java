@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -27,7 +28,7 @@ import javax.sql.DataSource;
 
 /// Tests the Java library's outbox. Its messages arrive once and in order across a kill of the
 /// node, and a rejected message does not block the others.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class OutboxRelayTest {
 
     private static final int COUNT = 3_000;

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Tests that each kind of queue delivers its messages after they have left the journal.
+@Tag("amqp-faults")
 class SealedMessagesTest {
     private static final String SMALL_JOURNAL = "journal.segment-bytes=16MiB";
     private static final List<Integer> SIZES = List.of(0, 1, 1_000, 100_000, 3 << 20);

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Kills the node with SIGKILL while one client publishes to a stream and another reads it. Every
 /// message that was read must keep its offset, and every confirmed message must survive.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StreamAfterKillTest {
     private static final int ROUNDS = TestScale.of(1, 5, 20);
     private static final int CONFIRMED_PER_ROUND = 5_000;

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -40,7 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests the spans that a node exports to a collector.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class TracesTest {
 
     private static final String PARENT = "00f067aa0ba902b7";

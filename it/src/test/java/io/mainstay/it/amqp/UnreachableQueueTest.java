@@ -1,5 +1,7 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import com.rabbitmq.client.MessageProperties;
 import io.mainstay.testkit.RawMqttClient;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +25,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Tests the queues and consumers of a node that hangs and then returns.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-faults")
 class UnreachableQueueTest {
     @Test
     void publisherContinuesAndTheConsumerIsCancelledInsteadOfHavingAGap(@TempDir Path home)

@@ -1,5 +1,7 @@
 package io.mainstay.it.amqp;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
 /// Leaves a few messages in an idle queue while many times the journal's size flows through other
 /// queues, in the same raft group and in others. The disk must not fill up, and the messages must
 /// be delivered unchanged, even after a kill.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-faults")
 class WaitingMessageTest {
     private static final int MIB = 1 << 20;
     private static final int SEGMENT_MIB = 16;

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp10;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Runs the AMQP 1.0 cases on three nodes, where most queues are led by another node than the client's.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class Amqp10ClusterTest {
 
     private static TestCluster<EmbeddedNode> cluster;

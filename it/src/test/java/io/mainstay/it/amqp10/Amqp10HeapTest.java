@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp10;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.amqp10.RawAmqp10Client.flow;
 import static io.mainstay.it.amqp10.RawAmqp10Client.receiver;
 import static io.mainstay.it.amqp10.RawAmqp10Client.sender;
@@ -37,7 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Sends large messages through a node with a small heap.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class Amqp10HeapTest {
     private static final int FRAME_BYTES = 56_000;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp10;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.Fuzzer;
@@ -95,7 +96,7 @@ class Amqp10Test {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void pythonClientWorks(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("python.log");
         Path script = Path.of(getClass().getResource("/amqp10/proton_client.py").toURI());

@@ -1,5 +1,6 @@
 package io.mainstay.it.amqp10;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Checks that the shared cases describe what RabbitMQ 4 does.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RabbitMq4ReferenceTest extends RabbitMqClientCases {
 
     private static ReferenceRabbitMq broker;

@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -26,7 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /// Tests the addresses that nodes listen on and hand out.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class AddressesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

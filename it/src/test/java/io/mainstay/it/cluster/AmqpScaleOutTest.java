@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -34,7 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Raft groups are added, moved and lost under the open channels of RabbitMQ's client.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-members")
 class AmqpScaleOutTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

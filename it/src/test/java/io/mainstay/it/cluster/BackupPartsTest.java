@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +32,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Restores the backup of a cluster of four nodes onto several nodes, each with one part.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-restore")
 class BackupPartsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SERVICES = 20;

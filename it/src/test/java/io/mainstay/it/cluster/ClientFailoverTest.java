@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.client.Credentials;
@@ -28,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /// The client libraries and `mainstay lock` keep working while each node in turn is killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ClientFailoverTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -24,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Backs up, restores and recovers a cluster in which no node has all raft groups.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-storage")
 class ClusterBackupTest {
     private record Backup(Path file, Progress acknowledged) {}
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -50,7 +51,7 @@ import java.util.stream.Stream;
 /// every node. With `--long` there are five nodes, one of them without data replicas.
 @ExtendWith(ClusterPermit.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ClusterMonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -25,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs `mainstay cluster up` with its fixed ports, in a network namespace.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
 class ClusterUpTest {
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 
 /// Starts three identically configured nodes at once, as a StatefulSet does. They must form one
 /// cluster, and stay one cluster whichever node loses its disk.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConcurrentBootstrapTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

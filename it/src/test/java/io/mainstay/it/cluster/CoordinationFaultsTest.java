@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.zookeeper.ZooKeeperClients;
@@ -35,7 +37,8 @@ import java.util.stream.Collectors;
 /// any client saw before, and fencing tokens must only increase. Finally two nodes are killed, and
 /// read-only clients read from the third.
 @ExtendWith(ClusterPermit.class)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("zookeeper")
 class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");

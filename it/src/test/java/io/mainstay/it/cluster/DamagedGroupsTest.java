@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
@@ -36,7 +38,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Tests that the damage to one data group blocks no other, and that the cluster serves while it is repaired.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-damage")
 class DamagedGroupsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String TOPIC = "orders";

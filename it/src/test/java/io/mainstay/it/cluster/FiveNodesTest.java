@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
@@ -19,7 +21,8 @@ import java.util.stream.IntStream;
 /// Fails two of five nodes at once, one of them with queue replicas. Clients keep publishing,
 /// consuming, registering and sending heartbeats, and the cluster reports its remaining fault
 /// tolerance.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-members")
 class FiveNodesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

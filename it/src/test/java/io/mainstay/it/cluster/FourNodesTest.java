@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.TestCluster.perNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Moves replicas and leaders among four nodes on the operator's request. Clients publish and
 /// consume throughout. [MoveFaultsTest] adds kills.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-members")
 class FourNodesTest {
     private static final int PER_SECOND = 100;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -28,7 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests that three nodes act as one gateway, whichever node gets the request and whichever leads.
 @ExtendWith(ClusterPermit.class)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("gateway")
 class GatewayClusterTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

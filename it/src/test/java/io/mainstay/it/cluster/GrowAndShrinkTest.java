@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.TestCluster.perNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /// Grows a loaded cluster from three nodes to six by joins alone, and shrinks it again.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-growth")
 class GrowAndShrinkTest {
     /// The max ratio of the copied bytes to those that an even placement requires.
     private static final double MAX_COPIED = 1.2;

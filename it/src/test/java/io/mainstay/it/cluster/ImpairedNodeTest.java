@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -39,8 +41,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Tests a three-node cluster in which one node is low on disk or very slow. The other two must
 /// lead and serve, and all nodes must report the problem.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-damage")
 class ImpairedNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);

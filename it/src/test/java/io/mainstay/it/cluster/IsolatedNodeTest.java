@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -45,7 +46,7 @@ class IsolatedNodeTest {
 
     /// Takes over a minute, because leases must expire during the partition.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void instancesOnAnIsolatedNodeSurviveThePartition() throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
                 TestCluster<NodeProcess> cluster =

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,7 +31,8 @@ import java.util.zip.ZipOutputStream;
 
 /// Imports archives of nearly the max size into three nodes with 256 MiB heaps, until the documents
 /// nearly fill `documents.max-bytes`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("nacos")
 class LargeDocumentImportTest {
     private static final int DOCUMENTS = 8;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

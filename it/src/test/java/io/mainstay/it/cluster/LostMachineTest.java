@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +21,8 @@ import java.util.Map;
 
 /// Replaces a lost machine while services register. A removed node stops, and can rejoin only as a
 /// new node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-members")
 class LostMachineTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

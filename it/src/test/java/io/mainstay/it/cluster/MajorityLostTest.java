@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -26,7 +28,8 @@ import java.util.regex.Pattern;
 /// Tests the permanent loss of two of three machines. The third continues alone with the state it
 /// has, and rejects the other two if they return. Also restores a backup, taken while one node was
 /// down, to a single node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-storage")
 class MajorityLostTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -25,8 +27,9 @@ import java.util.stream.IntStream;
 /// follows the log line that begins the phase, and may arrive just after its end.
 ///
 /// `-Dmainstay.kills` is a regular expression that selects cases such as `copying:target`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-moves")
 class MoveFaultsTest {
     private static final List<String> PHASES =
             List.of("copying", "promoting", "demoting", "deleting");

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.nacos.NacosClientVersion;
@@ -18,7 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Kills and isolates each of three nodes, and stops one, under stock clients of every version.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("nacos")
 class NacosConfigFaultsTest {
     private static final String GET = "GET /v1/cs/configs?group=G&dataId=";
 

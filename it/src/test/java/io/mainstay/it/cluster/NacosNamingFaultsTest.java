@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.nacos.NamingApi.IP;
 import static io.mainstay.it.nacos.NamingApi.await;
 
@@ -29,7 +31,8 @@ import java.util.stream.Collectors;
 
 /// Kills and isolates each of three nodes under stock naming clients. No subscriber may lose a live
 /// instance, go back to an older list, or miss the last change.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("nacos")
 class NacosNamingFaultsTest {
 
     private static final String SERVICE = "orders";

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.TestCluster.perNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,8 +29,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Replaces and removes nodes that hold topics with one, three and five replicas.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-members")
 class NodeRemovalTest {
     private static final int PARTITIONS = 12;
     private static final List<Integer> FACTORS = List.of(1, 3, 5);

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.ConnectionFactory;
@@ -27,7 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// Three nodes for everything but topics, and three topic nodes, which are all killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-growth")
 class NodeRolesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String OTHER_ROLES = "node.roles=services,keys,queues";

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.HeadlessBrowser;
@@ -12,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Clicks the actions of the console's nodes page on a real three-node cluster.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("console")
 class NodesPageTest {
 
     @TempDir Path directory;

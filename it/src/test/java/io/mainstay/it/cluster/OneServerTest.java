@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
 
 /// Tests that a node which has lost contact with the others neither serves old state as current, nor
 /// applies a write that its client has since replaced.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class OneServerTest {
 
     /// The routes that an isolated node serves from its own state, as the manual says. None returns

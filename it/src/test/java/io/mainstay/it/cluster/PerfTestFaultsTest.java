@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -20,7 +22,8 @@ import java.util.stream.Collectors;
 
 /// Tests that RabbitMQ's PerfTest, configured with three nodes, keeps running while its queue's
 /// leader is killed or hangs.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-peers")
 class PerfTestFaultsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

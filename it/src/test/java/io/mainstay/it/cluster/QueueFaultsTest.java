@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -31,8 +33,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Repeatedly kills, stops and pauses a node that leads queues. Clients on other nodes must see
 /// only pauses. A client that loses its node must continue on the next one.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("amqp-faults")
 class QueueFaultsTest {
 
     private static final int FAULTS = Integer.getInteger("faults", TestScale.ofLong(20, 400));

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RedisProbe.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Redis keys outlive the node that first stored them, a restore and a recovery.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("redis")
 class RedisLifecycleTest {
     @TempDir Path directory;
 

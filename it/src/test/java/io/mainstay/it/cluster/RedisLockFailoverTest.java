@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RedisProbe.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +28,8 @@ import java.util.stream.Stream;
 
 /// Alice asks the primary for a lock just after it has lost its replicas. The primary dies, and Bob
 /// asks its successor for the same lock.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("redis")
 class RedisLockFailoverTest {
     @TempDir Path directory;
 

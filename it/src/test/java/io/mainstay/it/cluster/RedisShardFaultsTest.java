@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -36,8 +38,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Moves Redis keys between real processes, with kills, backups and a recovery.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(900)
+@Tag("redis-shards")
 class RedisShardFaultsTest {
     private static final int BALLAST_KEYS = 2_000;
     private static final String BALLAST = "x".repeat(4_000);

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.TestScale;
@@ -23,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Tests three nodes under every kind of fault. No acknowledged registration may be lost, no
 /// healthy instance may be missing, and no registry may ever be empty.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("registry")
 class RegistryFaultsTest {
 
     private static final int FAULTS = Integer.getInteger("faults", TestScale.ofLong(20, 400));

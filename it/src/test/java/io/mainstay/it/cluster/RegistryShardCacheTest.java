@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -30,7 +32,8 @@ import java.util.List;
 
 /// The clients of a gateway node, which has no replica of the registry.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry-shards")
 class RegistryShardCacheTest {
     private static final int SERVICES = 30;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -35,7 +37,8 @@ import java.util.stream.Collectors;
 
 /// Grows a cluster from three nodes to six under stock clients, and kills nodes while slots move.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry-shards")
 class RegistryShardGrowthTest {
     private static final int SERVICES = 60;
 

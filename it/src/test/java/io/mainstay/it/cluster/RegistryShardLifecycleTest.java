@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -33,7 +35,8 @@ import java.util.stream.IntStream;
 
 /// Takes one registry from the latest release through a rolling upgrade, a backup and the loss of three of four nodes.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("registry-shards")
 class RegistryShardLifecycleTest {
     private static final int SERVICES = 40;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -16,7 +18,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// The replicas of a node that stays down are rebuilt, and it returns with stale ones.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-members")
 class ReplicaRebuildTest {
     @Test
     void nodeWithStaleReplicasStartsAndGetsItsShareAgain(

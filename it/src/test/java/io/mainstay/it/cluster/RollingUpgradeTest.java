@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
@@ -21,7 +23,8 @@ import java.util.Map;
 
 /// Upgrades three nodes to a later release while services register and send heartbeats and messages
 /// flow through a queue. One node is rolled back, which is allowed until the upgrade is finalized.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("upgrade-rolling")
 class RollingUpgradeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

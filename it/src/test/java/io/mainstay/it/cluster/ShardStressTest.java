@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP;
@@ -33,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Races topology changes, dead letters and large messages across shards, on real threads.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ShardStressTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int CLIENTS = 6;

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.it.kafka.ShareWorker;
 import io.mainstay.testkit.NodeProcess;
 
@@ -27,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Kills each of three nodes in turn while a share group member has unacked records. Settled
 /// records must never be redelivered, and all others must be.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("kafka")
 class SharedTopicFaultsTest {
 
     private static final int PARTITIONS = 6;

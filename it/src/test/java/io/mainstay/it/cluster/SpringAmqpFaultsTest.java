@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -19,7 +21,8 @@ import java.util.stream.Collectors;
 
 /// Runs the example `spring-amqp` on three nodes and kills the leader of its queues during orders.
 /// Every order must be paid exactly once.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("amqp-peers")
 class SpringAmqpFaultsTest {
 
     private static final int COUNT = 500;

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -21,8 +23,9 @@ import java.util.List;
 
 /// Kills or isolates a leader while busy loops use most of the CPU. Nothing may be lost, and the
 /// longest pause in confirms is printed. `-Dhogs=N` sets the number of loops per core.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @ExtendWith(ClusterPermit.class)
+@Tag("cluster-starved")
 class StarvedFailoverTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

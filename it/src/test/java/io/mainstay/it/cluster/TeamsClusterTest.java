@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.TeamClients.DEADLINE;
 import static io.mainstay.it.cluster.TeamClients.PASSWORD;
 
@@ -42,7 +44,8 @@ import java.util.concurrent.TimeUnit;
 /// Upgrades three nodes with users from the latest release, and adds two teams that use the same names as
 /// `default`. Each node then crashes while the teams have sessions and transactions open, and a
 /// backup is restored.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("upgrade-rolling")
 class TeamsClusterTest {
 
     private static final List<String> USERS = List.of("old-app", "shop-app", "bank-app");

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,7 +51,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /// Runs stock Kafka and AMQP clients on nodes that reach a real S3 server through a faulty proxy.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-storage")
 class TieredStorageTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +35,8 @@ import java.util.Set;
 
 /// Rolls three nodes from the latest release to this commit, with load on AMQP, Kafka, ZooKeeper, the
 /// registry and sagas. One node is rolled back on the way. The load continues after `finalize`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("upgrade")
 class UpgradeFromReleaseTest {
 
     private static final int MESSAGES_PER_SECOND = 50;

@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 
+@Tag("zookeeper")
 class ZooKeeperDashboardTest {
 
     private static final String POSITIVE =

@@ -1,5 +1,6 @@
 package io.mainstay.it.configuration;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.ConfiguredPrograms.awaitLatest;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 
 /// Runs applications with Spring Cloud Config's client, Apollo's client and Mainstay's starters against
 /// three node processes.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConfigClientsTest {
     private static final String APPLICATION = "io.mainstay.peer.config.RefreshingApplication";
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.configuration;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.DocumentPublisher.JSON;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,7 @@ import java.security.KeyPairGenerator;
 import java.util.Base64;
 
 /// Lets Spring Cloud Config Server encrypt values, and compares what it and a node serve for them.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConfigServerCipherTest {
     @TempDir Path directory;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.configuration;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.DocumentPublisher.JSON;
 
 import io.mainstay.it.ExamplePaths;
@@ -30,7 +31,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /// Gives the same files to a node and to Spring Cloud Config Server, and compares their responses.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConfigServerDifferentialTest {
     private static final List<String> SCALARS =
             List.of(

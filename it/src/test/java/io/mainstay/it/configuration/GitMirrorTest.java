@@ -1,5 +1,6 @@
 package io.mainstay.it.configuration;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -210,7 +211,7 @@ class GitMirrorTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void failuresAreReportedAndKeepTheDocuments() throws Exception {
         try (EmbeddedNode node =
                 EmbeddedNode.start(
@@ -263,7 +264,7 @@ class GitMirrorTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void clusterPublishesEachCommitOnceAndSurvivesANode() throws Exception {
         try (TestCluster<EmbeddedNode> cluster =
                 TestCluster.embedded(directory, 3, git.settings(POLLING))) {

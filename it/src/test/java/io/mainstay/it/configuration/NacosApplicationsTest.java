@@ -1,5 +1,6 @@
 package io.mainstay.it.configuration;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.ConfiguredPrograms.awaitLatest;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Runs Spring Cloud Alibaba, Dubbo, Sentinel and Seata against the Nacos port of a node process.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class NacosApplicationsTest {
     private static final String GREETER = "io.mainstay.peer.nacos.DubboGreetings___Greeter";
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.consul;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 import static io.mainstay.it.consul.ConsulClient.awaitHeld;
 
@@ -150,7 +151,7 @@ class ConsulApiTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void httpsCheckVerifiesTheCertificate(@TempDir Path home) throws Exception {
         TestCertificate tls = TestCertificate.create(home, "EC");
         try (EmbeddedNode target =

@@ -1,5 +1,6 @@
 package io.mainstay.it.consul;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConsulFailoverTest {
     private static final String PROBED = "{'Name':'probed','Check':{'HTTP':'%s','Interval':'1s'}}";
     @TempDir Path directory;

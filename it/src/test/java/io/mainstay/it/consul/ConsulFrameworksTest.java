@@ -1,5 +1,6 @@
 package io.mainstay.it.consul;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,7 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Runs Spring Cloud Consul, Prometheus and Traefik against a node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConsulFrameworksTest {
     @TempDir Path directory;
     private final int port = ReservedPorts.reserve();

@@ -1,5 +1,6 @@
 package io.mainstay.it.consul;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ConsulMemoryTest {
     private static final int BATCH = 64;
     private static final int WATCHERS = 1_200;

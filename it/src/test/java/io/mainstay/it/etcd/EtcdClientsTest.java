@@ -1,5 +1,6 @@
 package io.mainstay.it.etcd;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -327,7 +328,7 @@ class EtcdClientsTest {
     /// The lease outlasts the two minutes after which an idle connection is closed.
     @Test
     @Timeout(300)
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void silentWatchStaysOpen() throws Exception {
         json.ok("lease/grant", "{'ID':88,'TTL':125}");
         json.ok("kv/put", "{'key':<silent>,'lease':88}");

@@ -1,5 +1,6 @@
 package io.mainstay.it.etcd;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +59,7 @@ class EtcdFailoverTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void clientsContinueWhenTheLeaderIsKilled() throws Exception {
         try (var cluster = TestCluster.threeVoters(directory, EtcdJsonClient.ENABLED);
                 Client jetcd =

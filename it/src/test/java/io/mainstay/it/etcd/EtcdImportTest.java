@@ -1,5 +1,6 @@
 package io.mainstay.it.etcd;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
@@ -116,7 +117,7 @@ class EtcdImportTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void sourceWithUsersNeedsALogin() throws Exception {
         try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
                 TestNode node = EmbeddedNode.start(directory)) {

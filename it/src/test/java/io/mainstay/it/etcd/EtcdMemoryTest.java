@@ -1,5 +1,6 @@
 package io.mainstay.it.etcd;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,7 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /// A full store and clients that do not read, on a heap of 256 MiB.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class EtcdMemoryTest {
 
     private static final ByteString HOT = ByteString.copyFromUtf8("hot");

@@ -1,5 +1,6 @@
 package io.mainstay.it.etcd;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -21,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Patroni fails a real PostgreSQL over, with its leader key in a node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class PatroniTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

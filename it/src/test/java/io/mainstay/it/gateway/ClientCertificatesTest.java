@@ -1,5 +1,6 @@
 package io.mainstay.it.gateway;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -37,7 +38,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests mutual TLS: clients authenticate with a certificate, the gateway forwards their identity,
 /// and the gateway presents its own certificate to the service.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ClientCertificatesTest {
 
     private static final String ROUTES =

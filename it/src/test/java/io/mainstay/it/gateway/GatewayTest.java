@@ -1,5 +1,6 @@
 package io.mainstay.it.gateway;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -199,7 +200,7 @@ class GatewayTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void configuredRouteFileIsReloadedWhenItChanges() throws Exception {
         int port = ReservedPorts.reserve();
         Path file = directory.resolve("routes.yml");

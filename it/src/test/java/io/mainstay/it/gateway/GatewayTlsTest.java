@@ -1,5 +1,6 @@
 package io.mainstay.it.gateway;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -31,7 +32,7 @@ import javax.net.ssl.X509TrustManager;
 
 /// Tests several host names on one port, each with its own certificate, and replacing a certificate
 /// while clients are connected.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class GatewayTlsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -1,5 +1,6 @@
 package io.mainstay.it.gateway;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.gateway.GatewayScenario.DEADLINE;
 import static io.mainstay.it.gateway.GatewayScenario.SECRET;
 import static io.mainstay.it.gateway.GatewayScenario.bearer;
@@ -22,7 +23,7 @@ import redis.clients.jedis.JedisCluster;
 import java.nio.file.Path;
 
 /// A script on a node that holds no Redis keys.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ScriptClusterTest {
 
     private static final int USERS = 8;

@@ -1,5 +1,6 @@
 package io.mainstay.it.jms;
 
+import io.mainstay.platform.sim.LongTest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -8,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Proves that the shared cases describe ActiveMQ.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ActiveMqReferenceTest extends ActiveMqClientCases {
 
     @AutoClose private static EmbeddedActiveMq broker;

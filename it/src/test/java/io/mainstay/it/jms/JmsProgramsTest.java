@@ -1,5 +1,6 @@
 package io.mainstay.it.jms;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -33,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs Spring's starter, an old client and the program of "From ActiveMQ" in their own JVMs.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class JmsProgramsTest extends JmsTestBase {
 
     private static final String CURRENT_CLIENT =

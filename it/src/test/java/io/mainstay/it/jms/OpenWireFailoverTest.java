@@ -1,5 +1,6 @@
 package io.mainstay.it.jms;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,7 @@ import java.util.stream.Collectors;
 /// Runs a producer and a transacted processor on `failover:` under faults. Every message must be
 /// processed exactly once.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class OpenWireFailoverTest extends JmsTestBase {
 
     private static final int MESSAGES_PER_FAULT = 30;

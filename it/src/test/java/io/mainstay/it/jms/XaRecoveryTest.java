@@ -1,5 +1,6 @@
 package io.mainstay.it.jms;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +41,7 @@ import javax.transaction.xa.XAResource;
 /// Crashes [NarayanaProcessor] in both phases of a commit, and then kills each node under it. Every
 /// message must be in the database and in the output queue exactly once.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class XaRecoveryTest extends JmsTestBase {
     private static final int MESSAGES_PER_NODE = 60;
     private static final int RESETS = 30;

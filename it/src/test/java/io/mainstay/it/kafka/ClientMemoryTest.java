@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,7 +53,7 @@ import java.util.concurrent.TimeoutException;
 /// Clients that would make a node with a heap of 256 MiB hold more than that. The node stays up and
 /// never blocks AMQP publishers.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ClientMemoryTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

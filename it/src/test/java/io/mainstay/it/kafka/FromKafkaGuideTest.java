@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -41,7 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Follows `docs/guides/from-kafka.md` from a real broker, with the guide's own `mm2.properties`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(1_200)
 class FromKafkaGuideTest {
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 
 /// Runs the example `kafka-connect`: a Kafka Connect worker copies the lines of a file through a
 /// topic into another file. The worker stores its state in compacted topics on the node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class KafkaConnectTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,7 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class KafkaPlacementRequestsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.kafka.ExactlyOncePipeline.PARTITIONS;
 import static io.mainstay.it.kafka.ExactlyOncePipeline.config;
 
@@ -55,7 +57,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Runs stock clients against a cluster that gains and loses nodes. Node 4 hosts no data group.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("cluster-members")
 class KafkaScaleOutTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int EMPTY_NODE = 4;

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -157,7 +158,7 @@ class KafkaUsersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void kafkaProtocolWorksOverTls() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         try (NodeProcess node =

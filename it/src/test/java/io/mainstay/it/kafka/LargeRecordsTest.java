@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +51,7 @@ import java.util.zip.CRC32C;
 
 /// Batches above 1 MiB, on nodes with a heap of 256 MiB.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class LargeRecordsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
@@ -33,7 +34,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// `min.insync.replicas` above a majority, in a cluster of three nodes.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class MinInSyncReplicasTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);

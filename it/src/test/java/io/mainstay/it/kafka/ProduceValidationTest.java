@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -260,7 +261,7 @@ class ProduceValidationTest {
 
     /// Takes two runs of retention, which are 30 s apart.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aFutureTimestampDoesNotStopRetention() throws Exception {
         create("future", Map.of("retention.ms", "1000", "message.timestamp.after.max.ms", "-1"));
         long now = System.currentTimeMillis();

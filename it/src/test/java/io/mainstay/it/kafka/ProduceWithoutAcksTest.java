@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -48,7 +49,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// Requests that a client sent before it closed its connection are not lost.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ProduceWithoutAcksTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);

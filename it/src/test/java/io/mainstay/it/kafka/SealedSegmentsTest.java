@@ -1,5 +1,7 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,6 +46,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Tests a topic whose records have left the journal, on real nodes with Kafka's client.
+@Tag("cluster-storage")
 class SealedSegmentsTest {
     private static final TopicPartition PARTITION = new TopicPartition("long", 0);
     private static final TopicPartition COMPACTED = new TopicPartition("compacted", 0);
@@ -56,7 +59,7 @@ class SealedSegmentsTest {
     @TempDir Path directory;
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void segmentsAreBackedUpVerifiedAndFreed() throws Exception {
         Path source = directory.resolve("source");
         Path restored = directory.resolve("restored");
@@ -88,7 +91,7 @@ class SealedSegmentsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void linkedSegmentsSurviveAKillAndAreBackedUpAsCopies() throws Exception {
         Path restored = directory.resolve("restored");
         try (var cluster = TestCluster.processes(directory, 1, SMALL_JOURNAL)) {
@@ -115,7 +118,7 @@ class SealedSegmentsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void returningReplicaFetchesWhatItLacksIsRepairedAndCanBeRecovered() throws Exception {
         Path third = directory.resolve("n3");
         try (var cluster =
@@ -157,7 +160,7 @@ class SealedSegmentsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void releasedDirectoryIsConvertedAndThenRejectedByThatRelease() throws Exception {
         String released = Release.V0_2_0.classpath();
         try (NodeProcess node =
@@ -181,7 +184,7 @@ class SealedSegmentsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void compactedLargeRecordsSurviveTransferRepairByABackupAndRecovery() throws Exception {
         Path third = directory.resolve("n3");
         Map<String, Integer> latest = new HashMap<>();
@@ -260,7 +263,7 @@ class SealedSegmentsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void heldRecordsSurviveSealingTransferBackupAndRecovery() throws Exception {
         Path third = directory.resolve("n3");
         List<String> values =

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -25,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Tests clients that fetch more than fits in the node's memory and then stop reading for a while.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class SlowReaderTest {
 
     private static final String TOPIC = "large";

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -57,7 +58,7 @@ import java.util.stream.IntStream;
 
 /// Tests Kafka's clients on three nodes, used like three brokers, while a leader stops.
 @Timeout(1_200)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class TopicFailoverTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

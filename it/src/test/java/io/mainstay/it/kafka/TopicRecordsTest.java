@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -115,13 +116,13 @@ class TopicRecordsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void mergeSpansMorePartitionsThanOneRequestReads() throws Exception {
         pagesHaveEveryMatchOnceInTimeOrder(300, "zstd");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void scanCrossesTheGapsOfCompaction() throws Exception {
         ok(
                 "create compacted --partitions 1 --set cleanup.policy=compact --set segment.ms=1 --set min.cleanable.dirty.ratio=0 --set max.compaction.lag.ms=1");
@@ -270,7 +271,7 @@ class TopicRecordsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void interleavedTransactionsAreFollowedExactlyOnce() throws Exception {
         ok("create ledger --partitions 4");
         List<FutureTask<List<Object>>> writers =

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -23,7 +24,7 @@ class TopicScanMemoryTest {
     @TempDir Path directory;
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void concurrentScansDoNotExhaustASmallHeap() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory);
                 var clients = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.memory.FullStores.bytes;
 import static io.mainstay.it.memory.FullStores.liveBytes;
 
@@ -33,7 +35,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Queues, exchanges, bindings and topics, whose heap is spread over a running node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-limits")
 class DefinitionMemoryTest {
     private static final int COUNT = 3_000;
 

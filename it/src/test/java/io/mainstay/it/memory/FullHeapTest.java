@@ -1,5 +1,6 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 import static io.mainstay.it.memory.FullStores.hasProblem;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Fills one store after the other on small heaps, with the default limits.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class FullHeapTest {
 
     @TempDir Path home;

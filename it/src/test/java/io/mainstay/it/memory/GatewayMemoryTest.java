@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +52,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// The gateway's clients ask for more memory than the node has.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-clients")
 class GatewayMemoryTest {
 
     /// 7.5 MB, whose tree would take more than the heap.

@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +42,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Many clients list a whole store at once, on a heap of 256 MiB.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-limits")
 class LargeListingsTest {
     private static final int READERS = 8;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -70,7 +72,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Each client asks for little, or sends little, but together they ask for more than the heap.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-clients")
 class ManyClientsMemoryTest {
 
     @TempDir Path home;

@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.Conditions;
@@ -30,7 +32,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// An application that leaks Kafka producers, and administrators who fill the store of ACLs.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-limits")
 class ProducerMemoryTest {
     private static final String STATE = "memory.state-bytes=2MiB";
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Large messages of queues that other nodes lead, on small heaps.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RemoteDeliveryMemoryTest {
     private static final int QUEUES = 45;
     private static final int BODY_BYTES = 12 << 20;

@@ -1,5 +1,6 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 import static io.mainstay.it.memory.FullStores.hasProblem;
@@ -71,7 +72,7 @@ class SharedStateMemoryTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aDirectoryAboveTheLimitServesReadsAndDeletesAndReportsIt() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home, SETTING)) {
             for (StoreKind kind : FullStores.KINDS) {

@@ -1,5 +1,6 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 
@@ -41,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 
 /// Clients fill the buffers of a node whose stores are full.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StalledClientsTest {
 
     @TempDir Path home;

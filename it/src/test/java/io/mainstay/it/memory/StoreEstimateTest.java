@@ -1,5 +1,7 @@
 package io.mainstay.it.memory;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -19,7 +21,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /// Compares each store's estimate with the live heap, in a JVM that does nothing else.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("memory-limits")
 class StoreEstimateTest {
 
     private static final String PREFIX = "sample;";

@@ -1,5 +1,6 @@
 package io.mainstay.it.mqtt;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.mqtt.MqttCases.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /// MQTT on three nodes that are killed in turn, and in a backup.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class MqttClusterTest {
     @TempDir Path home;
 

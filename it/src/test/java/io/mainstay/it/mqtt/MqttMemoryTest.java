@@ -1,5 +1,6 @@
 package io.mainstay.it.mqtt;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Subscribers must not fill a heap of 256 MiB, which would block the publishers of all protocols.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class MqttMemoryTest {
     @AutoClose private static NodeProcess node;
     private final List<RawMqttClient> clients = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.mainstay.it.mqtt;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -20,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Both MQTT ports accept TLS.
 @Timeout(120)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class MqttTlsTest {
     @Test
     void requiredTlsServesPahoAndRefusesPlaintext(@TempDir Path home) throws Exception {

@@ -1,5 +1,6 @@
 package io.mainstay.it.nacos;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 
 /// Runs the commands of `docs/guides/from-nacos.md`, restricted to a new namespace. The old server is the
 /// Nacos 3 at `-Dmainstay.nacos-peer=HOST:PORT`, with its v1 API enabled, or else another node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class FromNacosGuideTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

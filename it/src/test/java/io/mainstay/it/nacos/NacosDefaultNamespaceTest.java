@@ -1,5 +1,6 @@
 package io.mainstay.it.nacos;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -53,7 +54,7 @@ class NacosDefaultNamespaceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void importMovesRunningClientsOfTheAliasOnlyIfConfirmed() throws Exception {
         try (EmbeddedNode source = EmbeddedNode.start(home.resolve("source"));
                 EmbeddedNode node = EmbeddedNode.start(home.resolve("node"));

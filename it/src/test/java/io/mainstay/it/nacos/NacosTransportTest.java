@@ -1,5 +1,6 @@
 package io.mainstay.it.nacos;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,7 +59,7 @@ class NacosTransportTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void silentClientIsProbedAndClosed() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home);
                 var client = new NacosWireClient(node.nacosAddress(), "").setUp()) {

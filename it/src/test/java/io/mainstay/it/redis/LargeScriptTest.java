@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs a script that moves all due jobs to a list and returns them, as Laravel's workers do.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class LargeScriptTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

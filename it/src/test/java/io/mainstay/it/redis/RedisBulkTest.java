@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.JavaProcess;
@@ -21,7 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Large values, commands and pipelines on a heap of 512 MiB.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RedisBulkTest {
     @AutoClose private static NodeProcess node;
 

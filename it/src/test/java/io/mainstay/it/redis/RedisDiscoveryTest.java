@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisClient;
@@ -42,7 +43,7 @@ import java.util.stream.Stream;
 
 /// Clients with Sentinel and Cluster settings find three nodes, and follow a failover.
 @Timeout(280)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RedisDiscoveryTest {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);

@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -200,7 +201,7 @@ class RedisEditingTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void editsAndCommandsReachAllShards() throws Exception {
         String api = node.httpUrl() + "/api/v1/";
         String shards = api + "redis/shards?namespace=split";

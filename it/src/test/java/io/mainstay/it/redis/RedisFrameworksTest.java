@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /// Runs programs on Spring's libraries, BullMQ, Celery and `redis-cli` against a node. Each prints its
 /// results after `=> `.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RedisFrameworksTest {
     @AutoClose private static NodeProcess node;
     @TempDir private Path directory;

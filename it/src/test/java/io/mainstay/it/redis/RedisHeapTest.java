@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.JavaProcess;
@@ -16,7 +17,7 @@ import java.util.List;
 
 /// Runs the largest requests on a full keyspace with 256 MiB of heap. A log entry that exhausts the
 /// heap would stop every node, and again at each restart.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RedisHeapTest {
     private static final String FILL =
             "for i = 1, 4 do redis.call('APPEND', 'big', string.rep('v', 1e6)) end";

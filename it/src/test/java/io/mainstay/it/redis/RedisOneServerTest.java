@@ -1,5 +1,6 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
@@ -31,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Three nodes look like one server.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RedisOneServerTest {
     private static final Duration DEADLINE = Duration.ofMinutes(1);

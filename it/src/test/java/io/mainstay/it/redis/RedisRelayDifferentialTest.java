@@ -1,5 +1,7 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Compares a node that has no replica of the keys with Valkey.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("redis-shards")
 class RedisRelayDifferentialTest extends RedisDifferentialTest {
     @AutoClose private static TestCluster<EmbeddedNode> cluster;
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -29,8 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// The clients of a node that has no replica of their keys.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("redis-shards")
 class RedisRelayTest {
     @AutoClose private static TestCluster<EmbeddedNode> cluster;
 

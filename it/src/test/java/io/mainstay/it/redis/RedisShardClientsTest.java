@@ -1,5 +1,7 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +43,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Stock clients of Redis Cluster on a split namespace.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("redis-shards")
 class RedisShardClientsTest {
     private static final String HOST = "127.0.0.1";
     private static final int KEYS = 200;

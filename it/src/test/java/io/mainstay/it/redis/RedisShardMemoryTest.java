@@ -1,5 +1,7 @@
 package io.mainstay.it.redis;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -16,7 +18,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
 /// Bursts of writes to many raft groups that share the memory limit of one node.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("redis-shards")
 class RedisShardMemoryTest {
     private static final long LIMIT_BYTES = 32 << 20;
     private static final int CLIENTS = 24;

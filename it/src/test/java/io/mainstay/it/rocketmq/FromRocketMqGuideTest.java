@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
@@ -36,7 +37,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Runs the commands of `docs/guides/from-rocketmq.md` against a real RocketMQ, under traffic.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class FromRocketMqGuideTest {
 
     @TempDir Path directory;

@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -27,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Runs [GrpcScript] against a node and the proxy of RocketMQ 5.3.3, and compares whole responses.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(900)
 class GrpcDifferentialTest {
 

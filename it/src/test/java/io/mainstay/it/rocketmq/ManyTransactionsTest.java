@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.JavaProcess;
@@ -15,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs enough transactions to move their fingerprints to disk, and resends some after a crash.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ManyTransactionsTest {
     private static final int COUNT = 50_000;
     private static final int WINDOW = 500;

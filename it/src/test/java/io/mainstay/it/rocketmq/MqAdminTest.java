@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
@@ -23,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Runs RocketMQ's own `mqadmin` against three nodes.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class MqAdminTest {
 
     @TempDir static Path directory;

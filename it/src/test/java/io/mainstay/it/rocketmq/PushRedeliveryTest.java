@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import apache.rocketmq.v2.MessageQueue;
@@ -30,7 +31,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 
 /// Tests the return of messages that a connected gRPC push consumer never acks.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(180)
 class PushRedeliveryTest {
     @TempDir static Path home;

@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
 import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
 import static io.mainstay.it.rocketmq.RemotingWireClient.sendFields;
@@ -30,7 +31,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Tests clients that each reach only one node of five, so that some nodes lack the replicas that they need.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(600)
 class RemotingClusterTest {
     private static final int NODES = 5;

@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.RemotingWireClient.idOf;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
 import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
@@ -40,7 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /// Sends the same requests to a node and to RocketMQ 5.3.3, and compares the responses. Also runs the scenarios of [RemotingClientsTest] against RocketMQ.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RemotingDifferentialTest {
     /// An id that encodes the server's address and a position in its store, and its clock.
     private static final Set<String> CHOSEN_VALUES =

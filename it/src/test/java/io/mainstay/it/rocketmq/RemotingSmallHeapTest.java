@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /// Tests lookups, idle groups, routes and large pulls on three nodes with small heaps.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RemotingSmallHeapTest {
     private static final int MESSAGES = Integer.getInteger("messages", 200_000);
 

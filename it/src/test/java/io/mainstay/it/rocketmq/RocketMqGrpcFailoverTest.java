@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.GrpcClients.DEADLINE;
 import static io.mainstay.it.rocketmq.GrpcClients.body;
 import static io.mainstay.it.rocketmq.GrpcClients.consume;
@@ -30,7 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /// Kills a node under gRPC clients that were given only its address.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RocketMqGrpcFailoverTest {
     private static final int KEYS = 6;
     private static final int MESSAGES = 600;

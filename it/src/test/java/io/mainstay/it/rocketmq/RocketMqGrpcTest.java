@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.GrpcClients.DEADLINE;
 import static io.mainstay.it.rocketmq.GrpcClients.body;
 import static io.mainstay.it.rocketmq.GrpcClients.consume;
@@ -130,7 +131,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void unackedMessageReturnsUntilItIsADeadLetter() throws Exception {
         admin.configure("forgetful", false, 1);
         send("unacked", "a");
@@ -170,7 +171,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void groupWithTooManyFiltersIsRejectedAndMissesNoMessage() throws Exception {
         List<SimpleConsumer> members = new ArrayList<>();
         for (int i = 0; i < 34; i++) {
@@ -288,7 +289,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void groupMovesToRemotingAndBackWithItsRetries() throws Exception {
         admin.configure("moving", false, 1_000);
         SimpleConsumer grpc = clients.simple("moving", "moved");
@@ -328,7 +329,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void backlogFromKafkaIsDeliveredOnceToCompetingConsumers() throws Exception {
         int count = 10_000;
         cli("topic create backlog --partitions=4");
@@ -350,7 +351,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void consumerFollowsARecreatedTopicAndADeletedGroup() throws Exception {
         send("recreated", "old", "unacked");
         SimpleConsumer consumer = clients.simple("surviving", "recreated");
@@ -365,7 +366,7 @@ class RocketMqGrpcTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void slowListenerKeepsItsMessageBeyondTheLease() throws Exception {
         send("slow", "work");
         clients.producer()

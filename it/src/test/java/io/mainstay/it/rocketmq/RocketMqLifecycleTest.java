@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.RemotingWireClient.idOf;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Follows pending messages and offsets through a restore, a full disk, and deletions.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(180)
 class RocketMqLifecycleTest {
     private static final String QUEUE = queueFields("g", "orders");

@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs applications on rocketmq-spring and on the Spring Cloud Stream binder against a node process.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RocketMqSpringTest {
     @TempDir static Path directory;
     private static NodeProcess node;

@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.rocketmq.stock.DeploymentScenarios;
 
@@ -17,7 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /// Runs the [DeploymentScenarios] with the remoting clients 4.9 and 5.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RollingDeploymentTest {
     private static EmbeddedNode node;
     private static ExecutorService threads;

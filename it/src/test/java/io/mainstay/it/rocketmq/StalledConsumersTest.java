@@ -1,5 +1,6 @@
 package io.mainstay.it.rocketmq;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
 import static io.mainstay.it.rocketmq.RemotingWireClient.sendFields;
 
@@ -26,7 +27,7 @@ import java.util.concurrent.Callable;
 
 /// A consumer reads large messages beside a crowd that has asked for more than the node's memory,
 /// and does not read.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StalledConsumersTest {
     private static final int STALLED = 300;
     private static final int READS = 8;

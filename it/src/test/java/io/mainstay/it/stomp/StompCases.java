@@ -1,5 +1,6 @@
 package io.mainstay.it.stomp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -255,7 +256,7 @@ abstract class StompCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void browserWorksDirectlyAndThroughSpringsRelay(@TempDir Path directory) throws Exception {
         NodeJsProgram.install(ExamplePaths.stompJs(), directory);
         String page = RELAY_ORIGIN + "/";

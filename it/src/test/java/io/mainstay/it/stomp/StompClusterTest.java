@@ -1,5 +1,6 @@
 package io.mainstay.it.stomp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -27,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Tests STOMP across nodes, and on a node that is short of disk or memory.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StompClusterTest {
     @TempDir Path home;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.stomp;
 
+import io.mainstay.platform.sim.LongTest;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /// Shows that the shared cases describe ActiveMQ's behaviour.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StompOnActiveMqTest extends ActiveMqDialectCases {
     private static BrokerService broker;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.stomp;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq.Plugin;
 
@@ -12,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Shows that the shared cases describe RabbitMQ's behaviour.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class StompOnRabbitMqTest extends StompCases {
     @AutoClose private static ReferenceRabbitMq rabbit;
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.stomp;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -265,7 +266,7 @@ class StompTest extends StompCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void slowTopicSubscriberIsDisconnectedWithoutDelayingOthers() throws Exception {
         RawStompClient slow = connect();
         RawStompClient fast = connect();
@@ -280,7 +281,7 @@ class StompTest extends StompCases {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void silentClientGetsHeartbeatsAndIsThenClosed() throws Exception {
         RawStompClient client = open().connect("|heart-beat:1000,1000");
         assertThatThrownBy(client::read).isInstanceOf(EOFException.class);

@@ -1,5 +1,7 @@
 package io.mainstay.it.system;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.it.system.load.LoadCatalog;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +15,8 @@ import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;
 
 /// Runs fewer loads than [SystemTest] at a higher rate, so that each fault hits writes in flight.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("system-busy")
 class BusySystemTest {
 
     @Test

@@ -1,5 +1,7 @@
 package io.mainstay.it.system;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -11,7 +13,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /// See [OverloadRun].
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("overload")
 class OneNodeOverloadTest {
     @ParameterizedTest
     @CsvSource({"256, Serial", "512, G1"})

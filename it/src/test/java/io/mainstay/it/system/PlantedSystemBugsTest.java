@@ -1,5 +1,7 @@
 package io.mainstay.it.system;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +39,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Changes acknowledged data on a real node behind a load's back, and expects the load to notice.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("system-busy")
 class PlantedSystemBugsTest {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);

@@ -1,5 +1,7 @@
 package io.mainstay.it.system;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -10,7 +12,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /// See [OverloadRun].
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("overload-small")
 class SmallClusterOverloadTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)

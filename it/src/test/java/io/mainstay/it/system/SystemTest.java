@@ -1,5 +1,6 @@
 package io.mainstay.it.system;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.system.load.LoadCatalog;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;
 
 /// Runs every load under every fault.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class SystemTest {
 
     @Test

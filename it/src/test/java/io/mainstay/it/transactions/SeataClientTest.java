@@ -1,5 +1,7 @@
 package io.mainstay.it.transactions;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -23,6 +25,7 @@ import java.util.List;
 
 /// Seata's newest starter, which compresses its requests and finds the node in the znode tree.
 @Timeout(600)
+@Tag("seata")
 class SeataClientTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -96,7 +99,7 @@ class SeataClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void moreThan200BranchesAreRolledBack() throws Exception {
         String xid = seata.run("at/insertOneByOne?rollback").xid();
         assertThat(SeataFixture.awaitStatus(node, xid, "failed"))
@@ -106,7 +109,7 @@ class SeataClientTest {
 
     /// The rollback postpones the client's next heartbeat beyond its own read timeout.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aSlowRollbackAfterSlowWorkGetsItsResponse() throws Exception {
         // Requests of the sagas would keep the connection busy.
         SeataFixture.awaitStatus(node, seata.sagaXid("hangs"), "failed");

@@ -1,5 +1,7 @@
 package io.mainstay.it.transactions;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
 
 /// Seata's real client in a cluster, after a crash, and in an old version.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("seata")
 class SeataFaultsTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

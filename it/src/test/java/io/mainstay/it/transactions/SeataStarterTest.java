@@ -1,5 +1,7 @@
 package io.mainstay.it.transactions;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import io.mainstay.testkit.JavaProcess;
 
 import org.junit.jupiter.api.Test;
@@ -13,8 +15,9 @@ import java.nio.file.Path;
 
 /// Tests a stock Spring Boot application with Seata's starter in AT, XA and TCC mode. Only its
 /// server address is changed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(1_800)
+@Tag("seata")
 class SeataStarterTest {
 
     @TempDir Path directory;

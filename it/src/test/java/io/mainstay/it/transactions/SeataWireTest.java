@@ -1,5 +1,6 @@
 package io.mainstay.it.transactions;
 
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.transactions.SeataWireClient.BRANCH_COMMIT;
 import static io.mainstay.it.transactions.SeataWireClient.BRANCH_ROLLBACK;
 import static io.mainstay.it.transactions.SeataWireClient.COMMIT;
@@ -38,6 +39,7 @@ import java.util.List;
 /// Authentication and phase two on a node with users, with clients that the test controls.
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("seata")
 class SeataWireTest {
 
     /// Runs last, because a second namespace delays phase two for a new RM.

@@ -1,5 +1,6 @@
 package io.mainstay.it.transactions;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
 
 /// Runs the example `spring-saga`. The application is killed during an order and restarted on
 /// another Spring Boot release line. The incomplete order must be compensated.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class SpringSagaTest {
 
     private static final int COUNT = 60;

@@ -1,5 +1,6 @@
 package io.mainstay.it.transactions;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP;
@@ -30,7 +31,7 @@ import java.util.regex.Pattern;
 
 /// Uses dtm, Seata and the admin API at two nodes of five that have no data replicas, and while
 /// replicas move.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class TransactionsAtAnyNodeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int BRANCH_COMMITTED = 5;

@@ -1,5 +1,6 @@
 package io.mainstay.it.upgrade;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /// Upgrades the [three nodes][ReleasedCluster] of the releases that cannot roll to this one.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ReleasedClusterTest {
 
     @TempDir Path directory;

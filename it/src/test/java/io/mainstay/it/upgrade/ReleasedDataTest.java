@@ -1,5 +1,6 @@
 package io.mainstay.it.upgrade;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
@@ -86,7 +87,7 @@ class ReleasedDataTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void backupIsRestoredCompletely() throws Exception {
         Path home = directory.resolve("restored");
         CliRunner.Result restore =
@@ -105,7 +106,7 @@ class ReleasedDataTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void backupIsRestoredInParts() throws Exception {
         for (int part = 1; part <= 2; part++) {
             CliRunner.Result restore =

@@ -1,5 +1,6 @@
 package io.mainstay.it.upgrade;
 
+import io.mainstay.platform.sim.LongTest;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.client.Credentials;
@@ -15,7 +16,7 @@ import java.util.List;
 
 /// Tests a client that keeps running while its node is upgraded. [UpgradeTest] covers a client
 /// that was stopped during the upgrade.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RunningClientTest {
 
     @TempDir Path directory;

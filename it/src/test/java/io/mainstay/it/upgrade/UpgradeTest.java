@@ -1,5 +1,6 @@
 package io.mainstay.it.upgrade;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FormatLevel;
@@ -20,7 +21,7 @@ import java.util.Objects;
 
 /// Opens data directories of the oldest supported release (aff6185) with the current one.
 /// [DirectoryMaker] creates them.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class UpgradeTest {
 
     static final int[] GROUPS = {1, 8, 64};

@@ -1,5 +1,6 @@
 package io.mainstay.it.zookeeper;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -24,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Tests an additional znode tree on its own TLS port, through clients and the CLI.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class AdditionalTreesTest {
 
     @TempDir Path directory;

@@ -1,5 +1,7 @@
 package io.mainstay.it.zookeeper;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
@@ -34,7 +36,8 @@ import java.util.Set;
 
 /// Runs two Kafka 3.9 brokers that use a node as their ZooKeeper. They elect a controller, create
 /// topics and serve them while the node is killed, and while the controller is killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("kafka")
 class KafkaBrokersTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -1,5 +1,6 @@
 package io.mainstay.it.zookeeper;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
 
 /// Runs the example `spring-zookeeper`: stock Spring Cloud ZooKeeper against a node. The
 /// applications must find each other and their configuration, also after the node is killed.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class SpringZooKeeperTest {
 
     private static final String GREETING = "/config/greetings/greeting";

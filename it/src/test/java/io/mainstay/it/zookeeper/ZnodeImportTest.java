@@ -1,5 +1,6 @@
 package io.mainstay.it.zookeeper;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
 
@@ -53,7 +54,7 @@ import java.util.stream.Stream;
 
 /// Tests `mainstay znode import` from a real ZooKeeper. Afterwards clients must see the same stats
 /// on both.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ZnodeImportTest {
 
     private static final String OWNER = "owner:secret";

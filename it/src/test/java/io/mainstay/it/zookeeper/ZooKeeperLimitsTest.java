@@ -1,5 +1,6 @@
 package io.mainstay.it.zookeeper;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
 
@@ -47,7 +48,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Requests, responses and trees that are much larger than usual.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ZooKeeperLimitsTest {
 
     @TempDir static Path home;

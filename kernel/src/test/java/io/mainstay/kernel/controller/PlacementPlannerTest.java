@@ -1,5 +1,6 @@
 package io.mainstay.kernel.controller;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.controller.PlanInput.Hosting;
@@ -311,7 +312,7 @@ class PlacementPlannerTest {
     /// Prints the planning times. A real cluster has at most 9,999 data groups, so this one bypasses
     /// the state machine.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void thousandNodesConverge() {
         Random random = new Random(1);
         List<Node> nodes =

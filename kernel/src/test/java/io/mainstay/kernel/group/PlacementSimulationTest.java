@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,13 +25,13 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void thirtyNodesLoseNothing() {
         run(30, 16_000, 3);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void groupWhoseMoveLosesItsTargetContinuesAtItsSource() {
         assertThat(
                         IntStream.rangeClosed(1, 3)
@@ -43,7 +44,7 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void nodesWithRolesLoseNothing() {
         for (int seed = 1; seed <= TestScale.of(1, 3, 30); seed++) {
             assertThat(PlacementSimulation.runWithRoles(seed).acknowledged()).isPositive();
@@ -64,7 +65,7 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void sameSeedGivesTheSameRun() {
         assertThat(PlacementSimulation.run(1, 5, 5_000, IntentBug.NONE))
                 .isEqualTo(PlacementSimulation.run(1, 5, 5_000, IntentBug.NONE));
@@ -99,7 +100,7 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void deletionBeforeTheMoveIsCompleteIsCaught() {
         assertCaught(
                 "too few complete",
@@ -114,7 +115,7 @@ class PlacementSimulationTest {
 
     /// The node that has created a group takes it for new again after it has moved away.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void secondBootstrapFromAnOldIntentIsCaught() {
         Map<Integer, DataGroup> created = new HashMap<>();
         Map<Integer, Integer> reads = new HashMap<>();

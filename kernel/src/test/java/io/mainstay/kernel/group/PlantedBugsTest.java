@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 /// target it. A long run also checks that the same seeds and faults pass without the bug.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class PlantedBugsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,7 @@ class RaftSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void votersWhoseDriversSyncLoseNothing() {
         SimulationRunner.run(
                 "kernel RaftSimulationTest#votersWhoseDriversSyncLoseNothing",
@@ -266,7 +267,7 @@ class RaftSimulationTest {
     /// Replicas that join, or were down for long, have every payload before they install a
     /// snapshot.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void payloadsAreTransferredWithSnapshots() {
         SimChecker.Counts total =
                 SimulationRunner.run(

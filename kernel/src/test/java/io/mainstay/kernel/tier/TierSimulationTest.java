@@ -1,5 +1,6 @@
 package io.mainstay.kernel.tier;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -41,7 +42,7 @@ class TierSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void evictionWithoutVerificationIsCaught() {
         assertThat(
                         SimulationRunner.firstFailure(
@@ -55,7 +56,7 @@ class TierSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void aSegmentWhoseObjectIsLostStaysLocal() {
         TierWorkload.Counts counts = new TierWorkload.Counts();
         assertThat(

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.HealthChecks;
@@ -44,7 +45,7 @@ import java.util.function.Supplier;
 
 /// Documents on real nodes: reads, listeners, the gateway's routes, a lost majority and a restore.
 @Timeout(300)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class DocumentsFromAnyNodeTest {
     private static final DocumentKey KEY = new DocumentKey("team", "shop", "orders.yaml");
     private static final DocumentKey ROUTES = new DocumentKey("default", "gateway", "routes.json");

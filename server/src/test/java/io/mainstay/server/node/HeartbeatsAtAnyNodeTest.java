@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 /// Instances send heartbeats to one node of a cluster, regardless of which node leads their
 /// services' raft groups. Leases are much longer than the pauses of a busy machine.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class HeartbeatsAtAnyNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.server.node.KeyspaceClient.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The life of the keyspace's raft group on three nodes.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class KeyspaceClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int GROUP = GroupKind.KEYSPACE.id(1);

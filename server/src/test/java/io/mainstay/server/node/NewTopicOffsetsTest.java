@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NamespaceName;
@@ -20,7 +21,7 @@ import java.util.Objects;
 
 /// A topic is listed before its partitions exist in their raft groups.
 @Timeout(600)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class NewTopicOffsetsTest {
 
     @Test

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +51,7 @@ class PlacementServiceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void balancesOnRequestAndStartsWhileGroupsAreUnavailable() throws Exception {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, Map.of("cluster.auto-balance", "false"))) {

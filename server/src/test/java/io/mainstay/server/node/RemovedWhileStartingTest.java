@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 /// A starting node whose raft groups are in service learns that it was removed, while a domain
 /// still waits for the other nodes.
 @Timeout(300)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class RemovedWhileStartingTest {
 
     @TempDir Path directory;

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,7 +52,7 @@ import java.util.stream.Stream;
 /// A node with a backlog grows into a cluster of three, and its queues survive its loss with the
 /// same messages, order and bytes.
 @Timeout(900)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ReplicasTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

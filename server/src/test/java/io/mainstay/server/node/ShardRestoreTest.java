@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Restores and recovers a node that has registry and keys groups.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class ShardRestoreTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int SHARDS = 3;

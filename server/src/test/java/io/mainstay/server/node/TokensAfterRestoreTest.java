@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.api.Coordination;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
 
 /// Fencing tokens, session ids and ids do not repeat when a node goes back to an earlier state.
 @Timeout(300)
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class TokensAfterRestoreTest {
 
     private static final Map<String, String> LONG_SESSIONS =

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.configuration.service.DocumentWorkload.Bug;
@@ -20,7 +21,7 @@ class DocumentSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void plantedBugsAreFound() {
         assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
         assertThat(failureWith(Bug.NO_COMPARE_AND_SET)).contains("lost update");

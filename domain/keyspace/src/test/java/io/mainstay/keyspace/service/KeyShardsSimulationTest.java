@@ -1,5 +1,7 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.PlacementGuest;
@@ -9,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [ShardedKeyspaceWorkload]. `mainstay.seed` and `mainstay.seeds` select the seeds.
+@Tag("keyspace-shards")
 class KeyShardsSimulationTest {
     @Test
     void historiesStayLinearizableWhileSixNodesMoveKeys() {
@@ -16,13 +19,13 @@ class KeyShardsSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void historiesStayLinearizableWhileThirtyNodesMoveKeys() {
         run(30, 20_000, TestScale.of(1, 1, 6), false);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void staleReadsAtAShardAreFound() {
         assertThatThrownBy(() -> run(6, 20_000, 5, true))
                 .hasMessageMatching("(?s).*(stale re|expired key has returned).*");

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -27,7 +28,7 @@ class KeyspaceSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void singleNodeKeepsWhatItAcknowledged() {
         SimulationRunner.run(
                 "domain/keyspace KeyspaceSimulationTest#singleNodeKeepsWhatItAcknowledged",
@@ -38,7 +39,7 @@ class KeyspaceSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void plantedBugsAreFound() {
         assertThat(failureWith(Bug.NO_READ_BARRIER))
                 .containsAnyOf("stale read", "expired key has returned");
@@ -50,7 +51,7 @@ class KeyspaceSimulationTest {
 
     /// No node dies, so no task may be lost.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void failoversLoseNoTask() {
         SimulationRunner.run(
                 "domain/keyspace KeyspaceSimulationTest#failoversLoseNoTask",

@@ -1,5 +1,6 @@
 package io.mainstay.kv.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -28,7 +29,7 @@ class KvSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void plantedBugsAreFound() {
         assertThat(failureWith(KvWorkload.Bug.NO_READ_BARRIER)).contains("stale read");
         assertThat(failureWith(KvWorkload.Bug.NO_NOTIFICATIONS)).contains("missing events");

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -341,7 +342,7 @@ class RemoteQueuesTest {
 
     /// Only consumers wait indefinitely.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void requestIsRejectedAfterTheLeaderTimeout() throws Exception {
         RecordingListener inbox = new RecordingListener();
         consume(inbox, false, 0);

@@ -1,5 +1,7 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import static io.mainstay.registry.service.SimulatedRegistryNode.MS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +31,7 @@ import java.util.stream.IntStream;
 
 /// Runs [SimulatedService]s while a cluster grows from one node under all faults, so that slots and
 /// replicas move. `mainstay.seed` and `mainstay.seeds` select the seeds.
+@Tag("registry-shards")
 class RegistryShardSimulationTest {
     @Test
     void sixNodesKeepEveryInstance() {
@@ -36,13 +39,13 @@ class RegistryShardSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void thirtyNodesKeepEveryInstance() {
         run(30, TestScale.of(1, 1, 5));
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void droppedConsulHeartbeatsAreFound() {
         assertThatThrownBy(() -> PlacementGuest.run(1, 6, 10_000, new Workload(true)))
                 .hasStackTraceContaining("early expiry");

@@ -1,5 +1,6 @@
 package io.mainstay.rocketmq.pop;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.rocketmq.pop.SimulatedGroup.MS;
 import static io.mainstay.rocketmq.pop.SimulatedGroup.ORDERS;
 
@@ -70,7 +71,7 @@ class PopSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void nothingIsLostWhileReplicasMove() {
         SimulationRunner.run(
                 "domain/rocketmq PopSimulationTest#nothingIsLostWhileReplicasMove",
@@ -87,7 +88,7 @@ class PopSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void commitThatOverwritesAResetIsDetected() {
         assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Consumers(true)))
                 .contains("replaying committed");

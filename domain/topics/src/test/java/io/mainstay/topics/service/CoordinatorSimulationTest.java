@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +60,7 @@ class CoordinatorSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void offsetsAndTransactionsHoldWhileReplicasMove() {
         Totals totals =
                 run(
@@ -122,7 +123,7 @@ class CoordinatorSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void deposedLeaderServingOffsetsIsDetected() {
         assertThat(
                         SimulationRunner.firstFailure(
@@ -131,7 +132,7 @@ class CoordinatorSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void staleEndOffsetIsDetected() {
         assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
                 .contains("is stale");

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -28,7 +29,7 @@ class TransactionSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void transactionsStayAtomicWhileReplicasMove() {
         SimulationRunner.run(
                 "domain/transactions TransactionSimulationTest#transactionsStayAtomicWhileReplicasMove",
@@ -84,13 +85,13 @@ class TransactionSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void missingBarrierIsDetected() {
         assertThat(firstFailure(false, callerWrapper -> callerWrapper, true)).contains("effects");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void droppedResultsAreDetected() {
         UnaryOperator<BranchCaller> dropsUnknown =
                 mapResults(
@@ -102,7 +103,7 @@ class TransactionSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void guessedResultsAreDetected() {
         UnaryOperator<BranchCaller> assumesSuccess =
                 mapResults(
@@ -116,7 +117,7 @@ class TransactionSimulationTest {
 
     /// Plants a leader that does not resume the pending calls of its predecessor.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void callsLostInFailoverAreDetected() {
         assertThat(firstFailure(true, callerWrapper -> callerWrapper, false))
                 .contains("did not converge");

@@ -1,5 +1,6 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -118,7 +119,7 @@ class EurekaLargeResponsesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void aClientThatStopsReadingLosesItsStreamAlthoughNobodyWaits() throws Exception {
         MemoryPool streams = small.pool(PoolKind.EUREKA_STREAMS);

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.gateway.plan.Clause;
@@ -176,7 +177,7 @@ class FaultsUnderLoadTest {
     /// Runs for a minute, for an hour with `--soak`, or for `-Dmainstay.soak-minutes`. Sends only a
     /// few hundred requests per second, to leave CPU for other work.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void memoryStaysFlat() throws Exception {
         long minutes = Long.getLong("mainstay.soak-minutes", TestScale.ofLong(1, 60));
         long untilNanos = System.nanoTime() + minutes * 60_000_000_000L;

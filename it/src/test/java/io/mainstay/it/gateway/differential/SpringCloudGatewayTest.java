@@ -1,5 +1,6 @@
 package io.mainstay.it.gateway.differential;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
@@ -30,7 +31,7 @@ import java.util.Set;
 ///
 /// `expected-differences/gateway.txt` lists the differences. The counts are written to
 /// `target/gateway-differential.txt`.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class SpringCloudGatewayTest {
 
     /// The most requests spent on making one predicate match and miss often enough.

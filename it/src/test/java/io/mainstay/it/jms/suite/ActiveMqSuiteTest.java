@@ -1,5 +1,6 @@
 package io.mainstay.it.jms.suite;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.JavaProcess;
 
@@ -13,7 +14,7 @@ import java.nio.file.Path;
 
 /// Runs those of ActiveMQ's unit tests that use a broker through its client. The others configure,
 /// restart or inspect the broker.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(3_600)
 class ActiveMqSuiteTest {
 

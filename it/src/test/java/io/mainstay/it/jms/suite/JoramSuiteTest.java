@@ -1,5 +1,6 @@
 package io.mainstay.it.jms.suite;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.JavaProcess;
 
@@ -14,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Runs JORAM's JMS 1.1 conformance suite with ActiveMQ's client and with Qpid JMS.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(1_800)
 class JoramSuiteTest {
 

@@ -1,5 +1,6 @@
 package io.mainstay.it.kafka.differential;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.kafka.KafkaProcess;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 /// All differences that no [KafkaDeviation] covers go to `target/kafka-differences.txt`, and all
 /// requests and responses to `target/kafka-transcript.txt`. `-Dmainstay.seed` sets the first seed
 /// and `-Dmainstay.episodes` the number of episodes.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 @Timeout(3_600)
 class KafkaDifferentialTest {
 

@@ -1,5 +1,7 @@
 package io.mainstay.it.zookeeper.suite;
 
+import io.mainstay.platform.sim.LongTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +14,8 @@ import java.util.stream.Stream;
 
 /// Runs Curator's multi-server tests, which stop some of their servers. Each server is a node, and
 /// stopping one kills it.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
+@Tag("curator-cluster")
 class PublishedClusterSuitesTest {
 
     @TempDir Path directory;

@@ -1,5 +1,6 @@
 package io.mainstay.it.zookeeper.suite;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /// Runs the unmodified tests of ZooKeeper and Curator with a node as their server.
 /// `-Dmainstay.long=true` runs all tests that concern clients.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class PublishedSuitesTest {
 
     private static final String ZOOKEEPER = "org.apache.zookeeper.";

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.mqtt.service;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -30,7 +31,7 @@ class MqttSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void plantedBugIsFound() {
         assertThat(
                         SimulationRunner.firstFailure(

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.simulation;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
 
 /// Proves that the queue simulation detects planted bugs. [QueueSimulationTest] shows that the same
 /// seeds pass without them.
-@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+@LongTest
 class PlantedQueueBugsTest {
 
     private static final int MAX_SEEDS = 20;

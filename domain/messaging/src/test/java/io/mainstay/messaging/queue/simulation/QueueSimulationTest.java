@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.simulation;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -50,13 +51,13 @@ class QueueSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void singleVoterLosesNoMessage() {
         run("singleVoterLosesNoMessage", 2, 1);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void movingReplicasLosesNoMessage() {
         Supplier<FaultMix> faults =
                 () -> {
@@ -72,7 +73,7 @@ class QueueSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void clockSkewShortensNoDelay() {
         MessageChecker.Counts counts =
                 run(

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.simulation;
 
+import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -34,7 +35,7 @@ class TwoPhaseCommitSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void commitsAreAtomicAcrossReplicaMoves() {
         run(
                 "commitsAreAtomicAcrossReplicaMoves",
@@ -72,7 +73,7 @@ class TwoPhaseCommitSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void plantedBugIsDetected(Bug bug) {
         QueueBugInjector injector =
                 QueueBugInjector.commands(command -> bug.drops(command) ? null : command);
@@ -88,7 +89,7 @@ class TwoPhaseCommitSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @LongTest
     void leaderThatIgnoresTheLoggedRoundIsDetected() {
         // Each replica stores another producer id.
         AtomicLong producers = new AtomicLong();
