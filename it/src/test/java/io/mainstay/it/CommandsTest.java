@@ -1,17 +1,16 @@
 package io.mainstay.it;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;

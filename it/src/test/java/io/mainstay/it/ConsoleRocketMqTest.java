@@ -1,18 +1,17 @@
 package io.mainstay.it;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.rocketmq.OrderApplications;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

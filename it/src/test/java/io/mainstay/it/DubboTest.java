@@ -1,11 +1,10 @@
 package io.mainstay.it;
 
 import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import io.mainstay.testkit.NodeProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

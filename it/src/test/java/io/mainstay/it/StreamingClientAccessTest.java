@@ -1,7 +1,5 @@
 package io.mainstay.it;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,11 +9,12 @@ import io.mainstay.client.Credentials;
 import io.mainstay.client.Instance;
 import io.mainstay.client.MainstayClient;
 import io.mainstay.client.Tls;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestNode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

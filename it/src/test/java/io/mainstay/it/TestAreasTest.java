@@ -30,8 +30,12 @@ class TestAreasTest {
 
     @Test
     void everyClassIsInAnAreaAndNoAreaIsEmpty() throws Exception {
-        Process listing = new ProcessBuilder("sh", "scripts/test-classes").directory(ROOT.toFile()).start();
-        List<String> classes = new String(listing.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        Process listing =
+                new ProcessBuilder("sh", "scripts/test-classes").directory(ROOT.toFile()).start();
+        List<String> classes =
+                new String(listing.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .toList();
         assertThat(listing.waitFor()).isZero();
 
         List<String> names = areas().stream().map(Area::name).toList();
@@ -39,7 +43,8 @@ class TestAreasTest {
                 .as("give these a @Tag, or list their package in scripts/test-areas")
                 .filteredOn(line -> !names.contains(line.split(" ", 2)[0]))
                 .isEmpty();
-        assertThat(classes.stream().map(line -> line.split(" ", 2)[0]).distinct()).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(classes.stream().map(line -> line.split(" ", 2)[0]).distinct())
+                .containsExactlyInAnyOrderElementsOf(names);
     }
 
     @Test
@@ -53,7 +58,12 @@ class TestAreasTest {
                 | area | covers, beyond the default run |
                 |---|---|
                 """
-                        + areas().stream().map(area -> "| `%s` | %s |\n".formatted(area.name(), area.covers())).collect(Collectors.joining());
+                        + areas().stream()
+                                .map(
+                                        area ->
+                                                "| `%s` | %s |\n"
+                                                        .formatted(area.name(), area.covers()))
+                                .collect(Collectors.joining());
         Path page = ROOT.resolve("docs/internals/test-areas.md");
         if (Boolean.getBoolean("mainstay.write-docs")) {
             Files.writeString(page, expected);

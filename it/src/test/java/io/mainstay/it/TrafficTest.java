@@ -1,7 +1,5 @@
 package io.mainstay.it;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.cli.CliJson.list;
 import static io.mainstay.cli.CliJson.member;
 import static io.mainstay.it.ShopTraffic.TIMEOUT;
@@ -15,6 +13,7 @@ import com.rabbitmq.client.DefaultConsumer;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -23,8 +22,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

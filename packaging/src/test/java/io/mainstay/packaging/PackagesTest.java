@@ -1,16 +1,15 @@
 package io.mainstay.packaging;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.packaging.InstalledDistribution.Node;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.io.IOException;
 import java.nio.file.Files;

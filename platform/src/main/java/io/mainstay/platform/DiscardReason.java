@@ -20,7 +20,8 @@ public enum DiscardReason {
     DELAYED_UNROUTABLE("messages", "They had no route when their delay ended"),
     QUEUE_AUTO_DELETED("messages", "Their auto-delete queue lost its last consumer"),
     QUEUE_EXPIRED("messages", "Their queue was unused for its x-expires"),
-    EXCLUSIVE_QUEUE_DELETED("messages", "Their exclusive queue was deleted, as it is when its connection closes"),
+    EXCLUSIVE_QUEUE_DELETED(
+            "messages", "Their exclusive queue was deleted, as it is when its connection closes"),
     QUEUE_NODE_LOST(
             "queues",
             "They were non-durable, and their node restarted, was down, or was unreachable for amqp.leader-timeout-ms"),

@@ -139,7 +139,8 @@ public final class PortListings {
             notes.add("[Optional](#port-conflicts)");
         }
         if (row.head.isOptInAfterUpgrade() && row.id.equals(row.head.name())) {
-            notes.add("May be off [after an upgrade](upgrading.md#upgrade-from-an-earlier-release)");
+            notes.add(
+                    "May be off [after an upgrade](upgrading.md#upgrade-from-an-earlier-release)");
         }
         return notes;
     }

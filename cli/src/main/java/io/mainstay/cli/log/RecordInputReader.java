@@ -1,21 +1,19 @@
 package io.mainstay.cli.log;
 
-import io.mainstay.platform.TextDecoder;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.platform.TextDecoder;
 
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.mainstay.common.outbound;
 
 import org.jspecify.annotations.Nullable;
+
 import java.net.InetAddress;
 
 /// A CIDR block.

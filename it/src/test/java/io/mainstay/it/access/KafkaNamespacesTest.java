@@ -1,6 +1,5 @@
 package io.mainstay.it.access;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.access.SecuredNode.DEADLINE;
 import static io.mainstay.it.access.SecuredNode.PASSWORD;
 import static io.mainstay.it.access.SecuredNode.ROOT;
@@ -14,6 +13,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
@@ -60,7 +60,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.access;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.access.SecuredNode.DEADLINE;
 import static io.mainstay.it.access.SecuredNode.ROOT;
 
@@ -25,6 +24,7 @@ import io.grpc.stub.ClientCalls;
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.stomp.RawStompClient;
 import io.mainstay.it.transactions.SeataWireClient;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.ListServices;
 import io.mainstay.testkit.Conditions;
@@ -48,7 +48,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -24,7 +24,12 @@ class DiscardCountersTest {
 
     private static void fill(Channel channel, String queue, Map<String, Object> arguments)
             throws Exception {
-        channel.queueDeclare(queue, !queue.equals("non-durable"), queue.equals("exclusive"), queue.equals("auto"), arguments);
+        channel.queueDeclare(
+                queue,
+                !queue.equals("non-durable"),
+                queue.equals("exclusive"),
+                queue.equals("auto"),
+                arguments);
         AmqpTestContext.sendConfirmed(channel, queue, "one", "two", "six");
     }
 
@@ -87,11 +92,30 @@ class DiscardCountersTest {
             fill(channel, "exclusive", Map.of());
             fill(channel, "non-durable", Map.of());
             fill(channel, "unused", Map.of());
-            fill(channel, "unused-keeper", Map.of("x-queue-type", "quorum", "x-overflow", "reject-publish", "x-dead-letter-strategy", "at-least-once", "x-dead-letter-exchange", "missing"));
+            fill(
+                    channel,
+                    "unused-keeper",
+                    Map.of(
+                            "x-queue-type",
+                            "quorum",
+                            "x-overflow",
+                            "reject-publish",
+                            "x-dead-letter-strategy",
+                            "at-least-once",
+                            "x-dead-letter-exchange",
+                            "missing"));
             for (int i = 0; i < 3; i++) {
-                channel.basicReject(channel.basicGet("unused-keeper", false).getEnvelope().getDeliveryTag(), false);
+                channel.basicReject(
+                        channel.basicGet("unused-keeper", false).getEnvelope().getDeliveryTag(),
+                        false);
             }
-            Conditions.await("the kept dead letters", AmqpTestContext.TIMEOUT, () -> TestHttp.get(node.httpUrl() + "/api/v1/overview").body().contains("dead-letters-unroutable"));
+            Conditions.await(
+                    "the kept dead letters",
+                    AmqpTestContext.TIMEOUT,
+                    () ->
+                            TestHttp.get(node.httpUrl() + "/api/v1/overview")
+                                    .body()
+                                    .contains("dead-letters-unroutable"));
             TestHttp.call(
                     "PUT",
                     node.httpUrl() + "/api/v1/messaging/policies/expiry",

@@ -1,6 +1,5 @@
 package io.mainstay.it.amqp;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -9,11 +8,11 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MissedHeartbeatException;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Tests a network that silently drops all traffic. Both sides detect it only through heartbeats.
 @AmqpTest

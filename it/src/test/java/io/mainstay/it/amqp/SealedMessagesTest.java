@@ -1,6 +1,5 @@
 package io.mainstay.it.amqp;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -11,6 +10,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

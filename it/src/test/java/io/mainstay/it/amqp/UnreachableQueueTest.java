@@ -1,21 +1,20 @@
 package io.mainstay.it.amqp;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
-import com.rabbitmq.client.MessageProperties;
-import io.mainstay.testkit.RawMqttClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.RawMqttClient;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -98,7 +97,11 @@ class UnreachableQueueTest {
             cluster.node(1).process().pause();
             try {
                 publisher.basicPublish("", exclusive, null, AmqpTestContext.bytes("waited"));
-                publisher.basicPublish("amq.topic", "news", MessageProperties.PERSISTENT_BASIC, AmqpTestContext.bytes("today"));
+                publisher.basicPublish(
+                        "amq.topic",
+                        "news",
+                        MessageProperties.PERSISTENT_BASIC,
+                        AmqpTestContext.bytes("today"));
                 // The length of the fault.
                 Thread.sleep(15_000);
             } finally {

@@ -1,6 +1,5 @@
 package io.mainstay.it.amqp10;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.amqp10.RawAmqp10Client.flow;
 import static io.mainstay.it.amqp10.RawAmqp10Client.receiver;
 import static io.mainstay.it.amqp10.RawAmqp10Client.sender;
@@ -8,6 +7,7 @@ import static io.mainstay.it.amqp10.RawAmqp10Client.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -24,7 +24,6 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,13 +1,12 @@
 package io.mainstay.it.amqp10;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.client.Credentials;
@@ -9,13 +8,13 @@ import io.mainstay.client.lock.IdGenerator;
 import io.mainstay.client.lock.LockClient;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.it.transactions.FakeBranchService;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.Main;
 import io.mainstay.testkit.AotStartCache;
 import io.mainstay.testkit.Conditions;
@@ -12,7 +12,6 @@ import io.mainstay.testkit.network.NamespaceNetwork;
 import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 

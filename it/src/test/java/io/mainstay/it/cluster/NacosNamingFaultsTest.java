@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.nacos.NamingApi.IP;
 import static io.mainstay.it.nacos.NamingApi.await;
 
@@ -11,6 +9,7 @@ import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.it.nacos.NamingWatcher;
 import io.mainstay.it.nacos.StockNacosClient;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -18,8 +17,8 @@ import io.mainstay.testkit.network.ProxiedNetwork;
 import io.mainstay.testkit.network.TestNetwork;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
@@ -9,13 +7,14 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.redis.RedisShards;
 import io.mainstay.it.upgrade.Release;
 import io.mainstay.keyspace.service.CheckedSlots;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.InputStream;

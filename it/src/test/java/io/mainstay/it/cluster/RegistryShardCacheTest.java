@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -17,13 +15,14 @@ import io.mainstay.it.EurekaTestClient;
 import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.it.nacos.StockNacosClient;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetSocketAddress;

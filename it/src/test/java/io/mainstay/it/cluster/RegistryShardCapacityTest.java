@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -12,14 +10,15 @@ import static io.mainstay.it.cluster.RegistryShardProbe.metric;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.nacos.NamingApi;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;

@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.RegistryShardProbe.TIMEOUT;
 import static io.mainstay.it.cluster.RegistryShardProbe.awaitSpread;
 import static io.mainstay.it.cluster.RegistryShardProbe.count;
@@ -12,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EurekaTestClient;
 import io.mainstay.it.upgrade.Release;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -19,9 +18,9 @@ import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.cluster.TeamClients.DEADLINE;
 import static io.mainstay.it.cluster.TeamClients.PASSWORD;
 
@@ -14,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.it.upgrade.Release;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -30,8 +29,8 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

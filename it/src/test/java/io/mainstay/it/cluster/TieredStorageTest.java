@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,7 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.platform.ObjectStore;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
 import io.mainstay.server.objectstore.S3ObjectStore;
 import io.mainstay.testkit.Conditions;
@@ -30,8 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,14 +10,15 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.upgrade.Release;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,18 +1,17 @@
 package io.mainstay.it.configuration;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.DocumentPublisher.JSON;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.mainstay.it.configuration;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.DocumentPublisher.JSON;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
 import io.mainstay.it.peer.ExpectedDifferences;
 import io.mainstay.it.peer.JsonComparison;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 

@@ -1,6 +1,5 @@
 package io.mainstay.it.configuration;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.configuration.ConfiguredPrograms.awaitLatest;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.consul;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 import static io.mainstay.it.consul.ConsulClient.awaitHeld;
 
@@ -10,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.consul.ConsulClient.Reply;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
@@ -18,7 +18,6 @@ import io.mainstay.testkit.tools.TestTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package io.mainstay.it.consul;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,10 +8,10 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.RegistryShardProbe;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.consul.ConsulClient.Reply;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.mainstay.it.consul;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.consul.ConsulClient.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
@@ -16,7 +16,6 @@ import io.mainstay.testkit.tools.TestTools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

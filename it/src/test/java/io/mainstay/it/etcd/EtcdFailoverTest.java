@@ -1,6 +1,5 @@
 package io.mainstay.it.etcd;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,12 +17,12 @@ import io.mainstay.it.system.load.LoadCatalog;
 import io.mainstay.it.system.load.LoadContext;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;

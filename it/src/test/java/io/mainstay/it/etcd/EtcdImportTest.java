@@ -1,6 +1,5 @@
 package io.mainstay.it.etcd;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
@@ -11,12 +10,12 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.EtcdServer;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetSocketAddress;

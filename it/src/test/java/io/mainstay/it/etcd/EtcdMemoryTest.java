@@ -1,6 +1,5 @@
 package io.mainstay.it.etcd;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.etcd.EtcdJsonClient.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.memory.FullStores;
 import io.mainstay.it.memory.Stall;
 import io.mainstay.it.memory.StalledClients;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -33,7 +33,6 @@ import io.mainstay.testkit.TestHttp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.gateway;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.gateway.GatewayScenario.DEADLINE;
 import static io.mainstay.it.gateway.GatewayScenario.SECRET;
 import static io.mainstay.it.gateway.GatewayScenario.bearer;
@@ -10,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.redis.RedisShards;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import redis.clients.jedis.HostAndPort;

@@ -1,11 +1,11 @@
 package io.mainstay.it.jms;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.jms.NarayanaProcessor.Crash;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -24,7 +24,6 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.mainstay.it.jms;
 
 import io.mainstay.platform.sim.LongTest;
+
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

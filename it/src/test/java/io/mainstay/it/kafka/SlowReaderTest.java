@@ -1,10 +1,10 @@
 package io.mainstay.it.kafka;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -17,7 +17,6 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 import static io.mainstay.it.memory.FullStores.hasProblem;
@@ -11,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.cli.CliJson;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,7 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -18,8 +17,8 @@ import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

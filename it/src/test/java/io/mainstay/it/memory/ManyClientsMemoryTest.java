@@ -1,7 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.nacos.NacosWireClient;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -37,8 +36,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import redis.clients.jedis.Jedis;

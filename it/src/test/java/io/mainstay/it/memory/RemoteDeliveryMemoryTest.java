@@ -1,6 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,13 +9,13 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 import static io.mainstay.it.memory.FullStores.hasProblem;
@@ -10,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.memory;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.memory.FullStores.TIMEOUT;
 import static io.mainstay.it.memory.FullStores.bytes;
 
@@ -12,6 +11,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -20,7 +20,6 @@ import io.mainstay.testkit.TestHttp;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package io.mainstay.it.mqtt;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.mqtt.MqttCases.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,13 +10,13 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.RawMqttClient;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

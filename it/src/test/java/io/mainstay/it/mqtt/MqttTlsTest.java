@@ -1,16 +1,15 @@
 package io.mainstay.it.mqtt;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.RawMqttClient;
 import io.mainstay.testkit.TestCertificate;
 
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.mainstay.it.nacos;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
@@ -12,7 +12,6 @@ import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;

@@ -1,9 +1,9 @@
 package io.mainstay.it.redis;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
@@ -11,7 +11,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

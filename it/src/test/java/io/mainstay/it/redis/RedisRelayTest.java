@@ -1,12 +1,11 @@
 package io.mainstay.it.redis;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.AfterEach;
@@ -14,9 +13,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import redis.clients.jedis.Jedis;

@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
@@ -12,6 +11,7 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.MqAdminProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.RocketMqServerProcess;
@@ -21,7 +21,6 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

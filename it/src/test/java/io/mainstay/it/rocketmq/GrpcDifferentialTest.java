@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
@@ -8,6 +7,7 @@ import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.peer.ExpectedDifferences;
 import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.it.peer.PeerProcesses;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.ReservedPorts;
@@ -15,7 +15,6 @@ import io.mainstay.testkit.RocketMqServerProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;

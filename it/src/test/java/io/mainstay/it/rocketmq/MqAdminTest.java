@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.OrderApplications.order;
 
@@ -9,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.MqAdminProcess;
 
 import org.apache.rocketmq.client.producer.SendResult;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

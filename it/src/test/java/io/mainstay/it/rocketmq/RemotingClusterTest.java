@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
 import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
 import static io.mainstay.it.rocketmq.RemotingWireClient.sendFields;
@@ -13,13 +12,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.platform.sim.LongTest;
 
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

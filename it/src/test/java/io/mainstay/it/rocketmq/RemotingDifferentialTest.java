@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.RemotingWireClient.idOf;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
 import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
@@ -15,6 +14,7 @@ import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.it.rocketmq.stock.ConsumerScenarios;
 import io.mainstay.it.rocketmq.stock.ProducerScenarios;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.RocketMqServerProcess;
 
 import org.apache.rocketmq.common.message.MessageExt;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;

@@ -1,11 +1,11 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -16,7 +16,6 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

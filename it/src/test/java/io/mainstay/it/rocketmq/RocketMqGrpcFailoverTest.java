@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.GrpcClients.DEADLINE;
 import static io.mainstay.it.rocketmq.GrpcClients.body;
 import static io.mainstay.it.rocketmq.GrpcClients.consume;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
@@ -18,7 +18,6 @@ import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.rocketmq;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.rocketmq.OrderApplications.eventually;
 import static io.mainstay.it.rocketmq.RemotingWireClient.idOf;
 import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
@@ -12,12 +11,12 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.mainstay.it.stomp;
 
 import io.mainstay.platform.sim.LongTest;
+
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

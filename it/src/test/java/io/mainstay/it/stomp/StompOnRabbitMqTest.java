@@ -1,12 +1,11 @@
 package io.mainstay.it.stomp;
 
-import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
 import io.mainstay.it.amqp.differential.ReferenceRabbitMq.Plugin;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,12 +1,11 @@
 package io.mainstay.it.transactions;
 
 import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import io.mainstay.testkit.JavaProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

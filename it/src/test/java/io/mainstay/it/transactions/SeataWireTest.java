@@ -1,6 +1,5 @@
 package io.mainstay.it.transactions;
 
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.it.transactions.SeataWireClient.BRANCH_COMMIT;
 import static io.mainstay.it.transactions.SeataWireClient.BRANCH_ROLLBACK;
 import static io.mainstay.it.transactions.SeataWireClient.COMMIT;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;

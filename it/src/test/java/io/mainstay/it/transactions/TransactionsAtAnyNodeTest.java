@@ -1,6 +1,5 @@
 package io.mainstay.it.transactions;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP;
@@ -11,6 +10,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -18,7 +18,6 @@ import io.mainstay.testkit.TestNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

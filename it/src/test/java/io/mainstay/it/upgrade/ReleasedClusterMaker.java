@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 

@@ -44,7 +44,8 @@ class ReleasedDataMaker {
     /// Longer than the interval in which a raft group with new entries takes a snapshot.
     static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(33);
 
-    static final List<String> QUICK_PARKING = List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000");
+    static final List<String> QUICK_PARKING =
+            List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000");
 
     @TempDir Path home;
 

@@ -1,14 +1,13 @@
 package io.mainstay.it.upgrade;
 
-import io.mainstay.platform.sim.LongTest;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.client.Credentials;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

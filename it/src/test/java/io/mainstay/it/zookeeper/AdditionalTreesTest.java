@@ -1,10 +1,10 @@
 package io.mainstay.it.zookeeper;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestNode;
@@ -16,7 +16,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.mainstay.it.zookeeper;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
 
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -33,7 +33,6 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;

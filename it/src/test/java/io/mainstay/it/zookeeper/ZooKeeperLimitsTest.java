@@ -1,6 +1,5 @@
 package io.mainstay.it.zookeeper;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
 
@@ -8,6 +7,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -28,7 +28,6 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;

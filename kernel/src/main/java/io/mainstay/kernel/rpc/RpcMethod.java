@@ -110,7 +110,6 @@ public record RpcMethod<Q, A>(
         public static final int ROCKETMQ_OFFSETS_RESET = 187;
         public static final int ROCKETMQ_PULL_OFFSETS = 188;
 
-
         public static final int ELECT_PREFERRED_LEADER = 200;
         public static final int KEYSPACE_HEAP = 201;
         public static final int KEYSPACE_IS_HEALTHY = 202;

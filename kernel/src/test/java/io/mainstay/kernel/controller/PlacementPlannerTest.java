@@ -1,6 +1,5 @@
 package io.mainstay.kernel.controller;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.controller.PlanInput.Hosting;
@@ -12,10 +11,10 @@ import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.NodePool;
 import io.mainstay.kernel.placement.NodeRoles;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,16 +1,15 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.PlacementSimulation.IntentBug;
 import io.mainstay.kernel.group.PlacementSimulation.Summary;
 import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.HashMap;
 import java.util.List;

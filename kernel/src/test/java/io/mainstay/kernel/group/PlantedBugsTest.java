@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import io.mainstay.platform.sim.LongTest;
+
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;

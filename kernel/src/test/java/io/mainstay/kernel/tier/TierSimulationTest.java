@@ -1,14 +1,13 @@
 package io.mainstay.kernel.tier;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.platform.ObjectStore;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
@@ -19,7 +19,6 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

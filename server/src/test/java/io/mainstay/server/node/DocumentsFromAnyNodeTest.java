@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.HealthChecks;
@@ -21,13 +20,13 @@ import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.ListenerReport;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.NodeBackupWriter;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;

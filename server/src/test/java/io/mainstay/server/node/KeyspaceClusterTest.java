@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.server.node.KeyspaceClient.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +10,9 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.service.KeyspaceInternals;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

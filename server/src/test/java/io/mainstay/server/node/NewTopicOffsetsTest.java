@@ -1,10 +1,10 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -12,7 +12,6 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

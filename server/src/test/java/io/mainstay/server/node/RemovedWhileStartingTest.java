@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,11 +8,11 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;

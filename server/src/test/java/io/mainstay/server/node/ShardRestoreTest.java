@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.mainstay.kernel.placement.NodePool;
 import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.BackupShare;
 import io.mainstay.server.backup.NodeBackupWriter;
@@ -24,7 +24,6 @@ import io.mainstay.server.config.SettingsCatalog;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.api.Coordination;
@@ -8,6 +7,7 @@ import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.config.ConfigLoader;
@@ -15,7 +15,6 @@ import io.mainstay.server.config.SettingsCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;

@@ -1,9 +1,8 @@
 package io.mainstay.configuration.properties;
 
-import io.mainstay.platform.TextDecoder.InvalidTextException;
 import io.mainstay.platform.TextDecoder;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.mainstay.platform.TextDecoder.InvalidTextException;
+
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 

@@ -1,12 +1,5 @@
 package io.mainstay.gateway.filter;
 
-import java.nio.charset.UnsupportedCharsetException;
-import java.nio.charset.IllegalCharsetNameException;
-import java.util.Arrays;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HeaderFields;
@@ -21,11 +14,18 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.StandardCharsets;
+import java.nio.charset.UnsupportedCharsetException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// An edit to a request or response body. Immutable.
 sealed interface BodyEdit {
@@ -87,11 +87,18 @@ sealed interface BodyEdit {
         public byte @Nullable [] apply(FilterContext context, HeaderFields headers, byte[] body) {
             Matcher declared = CHARSET.matcher(String.valueOf(headers.first("content-type")));
             try {
-                Charset charset = declared.find() ? Charset.forName(declared.group(1)) : StandardCharsets.UTF_8;
+                Charset charset =
+                        declared.find()
+                                ? Charset.forName(declared.group(1))
+                                : StandardCharsets.UTF_8;
                 String text = charset.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-                ByteBuffer edited = charset.newEncoder().encode(CharBuffer.wrap(replacement.applyTo(text)));
+                ByteBuffer edited =
+                        charset.newEncoder().encode(CharBuffer.wrap(replacement.applyTo(text)));
                 return Arrays.copyOf(edited.array(), edited.limit());
-            } catch (CharacterCodingException | IllegalCharsetNameException | UnsupportedCharsetException | UnsupportedOperationException invalid) {
+            } catch (CharacterCodingException
+                    | IllegalCharsetNameException
+                    | UnsupportedCharsetException
+                    | UnsupportedOperationException invalid) {
                 return null;
             }
         }

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,10 @@ final class BodyFilters {
             byte[] edited = edit.apply(context, context.request().fields(), bytes);
             if (edited == null) {
                 return DirectResponse.error(
-                        400, "bad-body", "The request body does not match its Content-Type: invalid JSON, or text in another charset", context.routeId());
+                        400,
+                        "bad-body",
+                        "The request body does not match its Content-Type: invalid JSON, or text in another charset",
+                        context.routeId());
             }
             context.body().replace(edited);
             return null;
@@ -74,7 +77,8 @@ final class BodyFilters {
         }
 
         @Override
-        public byte @Nullable [] transform(FilterContext context, HeaderFields headers, byte[] body) {
+        public byte @Nullable [] transform(
+                FilterContext context, HeaderFields headers, byte[] body) {
             return edit.apply(context, headers, body);
         }
     }

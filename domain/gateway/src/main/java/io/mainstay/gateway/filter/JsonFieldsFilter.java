@@ -1,9 +1,9 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;

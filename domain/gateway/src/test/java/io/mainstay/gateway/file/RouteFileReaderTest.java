@@ -135,7 +135,8 @@ class RouteFileReaderTest {
                         read("a.yml", windows, StandardCharsets.UTF_16LE, (byte) 0xFF, (byte) 0xFE)
                                 .plan())
                 .isEqualTo(plan);
-        assertThat(read("a.yml", YAML, StandardCharsets.UTF_16BE).problems().toString()).contains("UTF-16");
+        assertThat(read("a.yml", YAML, StandardCharsets.UTF_16BE).problems().toString())
+                .contains("UTF-16");
         assertThat(read("a.yml", YAML, StandardCharsets.ISO_8859_1).problems())
                 .containsExactly(
                         new Diagnostic(39, "the text is not UTF-8: save the file as UTF-8"));

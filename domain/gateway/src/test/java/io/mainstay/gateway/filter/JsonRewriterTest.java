@@ -45,7 +45,8 @@ class JsonRewriterTest {
     }
 
     private static byte[] removeB(String json, boolean recursive) {
-        return new JsonFieldsFilter(List.of("b"), recursive).transform(null, null, json.getBytes(UTF_8));
+        return new JsonFieldsFilter(List.of("b"), recursive)
+                .transform(null, null, json.getBytes(UTF_8));
     }
 
     private static byte[] removeAB(String json) {

@@ -1,14 +1,13 @@
 package io.mainstay.keyspace.service;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.PlacementGuest;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [ShardedKeyspaceWorkload]. `mainstay.seed` and `mainstay.seeds` select the seeds.
 @Tag("keyspace-shards")

@@ -1,14 +1,13 @@
 package io.mainstay.keyspace.service;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.keyspace.service.KeyspaceWorkload.Bug;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [KeyspaceWorkload] under every fault.
 class KeyspaceSimulationTest {

@@ -1,14 +1,13 @@
 package io.mainstay.kv.service;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kv.api.KvProtocol;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [KvWorkload] on three nodes under every fault.
 class KvSimulationTest {

@@ -1,7 +1,5 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.messaging.api.QueueView;
-import io.mainstay.platform.DiscardReason;
 import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
@@ -29,6 +27,7 @@ import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.fanout.TopicFanout;
@@ -37,6 +36,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.platform.DiscardReason;
 import io.mainstay.platform.Discards;
 import io.mainstay.platform.LazyWorker;
 
@@ -165,7 +165,11 @@ public final class MessagingDomain implements Domain {
         List<QueueView> earlier =
                 service.view().vhosts().stream()
                         .flatMap(vhost -> vhost.queues().stream())
-                        .filter(queue -> GroupKind.of(queue.group()).isNodeLocal() && GroupKind.ownerNode(queue.group()) == groups.nodeId())
+                        .filter(
+                                queue ->
+                                        GroupKind.of(queue.group()).isNodeLocal()
+                                                && GroupKind.ownerNode(queue.group())
+                                                        == groups.nodeId())
                         .toList();
         StartupChangeRetrier.applyWithRetry(
                 () -> service.boot(hasNoReachablePeer()),

@@ -1,7 +1,5 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.messaging.mqtt.service.NodeTimeout;
-import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.common.Check;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
@@ -10,6 +8,7 @@ import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -29,6 +28,7 @@ import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.service.MqttAdminService;
 import io.mainstay.messaging.mqtt.service.MqttMemory;
 import io.mainstay.messaging.mqtt.service.MqttStore;
+import io.mainstay.messaging.mqtt.service.NodeTimeout;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.LazyWorker;

@@ -1,7 +1,5 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.platform.sim.LongTest;
-import org.junit.jupiter.api.Tag;
 import static io.mainstay.registry.service.SimulatedRegistryNode.MS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,11 +12,12 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 import io.mainstay.registry.api.ServiceName;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.mainstay.rocketmq.pop;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.rocketmq.pop.SimulatedGroup.MS;
 import static io.mainstay.rocketmq.pop.SimulatedGroup.ORDERS;
 
@@ -21,6 +20,7 @@ import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClusterClock;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.MessageFilter;
@@ -34,7 +34,6 @@ import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.HashMap;
 import java.util.IdentityHashMap;

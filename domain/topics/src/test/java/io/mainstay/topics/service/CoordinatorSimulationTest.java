@@ -1,6 +1,5 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.platform.sim.LongTest;
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.ProducerTransactionCommand;
@@ -24,7 +24,6 @@ import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.view.PartitionView;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

@@ -1,18 +1,16 @@
 package io.mainstay.head.dtm;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.ByteString;
+
 import io.vertx.core.buffer.Buffer;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// The fields of a Protocol Buffers message, by field number. Fields that the caller does not read
 /// are ignored.

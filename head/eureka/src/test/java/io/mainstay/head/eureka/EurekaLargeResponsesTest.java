@@ -1,6 +1,5 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,12 +9,12 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.registry.api.RegistryView;
 import io.vertx.core.json.JsonObject;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;

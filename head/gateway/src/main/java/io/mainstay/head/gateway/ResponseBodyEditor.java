@@ -65,7 +65,8 @@ final class ResponseBodyEditor {
         for (ResponseBodyFilter change : changes) {
             bytes = change.transform(call, response.fields(), bytes);
             if (bytes == null) {
-                throw new UnreadableBodyException("sent a body that does not match its Content-Type");
+                throw new UnreadableBodyException(
+                        "sent a body that does not match its Content-Type");
             }
         }
         return bytes;

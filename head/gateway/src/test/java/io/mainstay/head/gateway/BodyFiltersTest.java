@@ -233,7 +233,8 @@ class BodyFiltersTest {
     @Test
     void neitherARangeNorAnInvalidByteSkipsARewrite() throws Exception {
         byte[] body = "é secret".getBytes(StandardCharsets.ISO_8859_1);
-        try (ScriptedService service = fixed("200 OK", "Content-Type: text/plain; charset=ISO-8859-1", body)) {
+        try (ScriptedService service =
+                fixed("200 OK", "Content-Type: text/plain; charset=ISO-8859-1", body)) {
             gateway.route("all", service.url(), "RewriteResponseBody=secret, x");
 
             assertThat(send("GET", "/", "", "Range", "bytes=0-3", "If-Range", "\"1\"").body())

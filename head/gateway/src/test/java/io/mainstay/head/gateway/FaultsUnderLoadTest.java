@@ -1,15 +1,14 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
 import io.netty.util.internal.PlatformDependent;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.mainstay.it.gateway.differential;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
 import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
 import io.mainstay.it.peer.ExpectedDifferences;
 import io.mainstay.it.peer.JsonComparison;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -14,7 +14,6 @@ import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;

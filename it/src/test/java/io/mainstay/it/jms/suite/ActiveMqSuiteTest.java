@@ -1,12 +1,11 @@
 package io.mainstay.it.jms.suite;
 
-import io.mainstay.platform.sim.LongTest;
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.JavaProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.mainstay.it.zookeeper.suite;
 
 import io.mainstay.platform.sim.LongTest;
+
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

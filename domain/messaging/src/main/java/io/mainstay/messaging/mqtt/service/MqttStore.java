@@ -188,7 +188,7 @@ public final class MqttStore implements AutoCloseable {
                                     thread,
                                     queues,
                                     platform.clock(),
- nodeTimeout,
+                                    nodeTimeout,
                                     node -> rpc.call(node, EVICTED, true, _ -> {}));
                     leader = started;
                     term.replica().machine().setListener(started);

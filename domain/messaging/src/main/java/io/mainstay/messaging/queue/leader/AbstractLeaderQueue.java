@@ -198,7 +198,12 @@ abstract class AbstractLeaderQueue {
             isDeletionRecorded = true;
             QueueStats stats = stats();
             LeaderQueueRegistry queues = dispatcher.queues();
-            recordDiscard(reason, stats.ready() + stats.unacked() + queues.parkedCount(view.id()) + queues.unroutedCount(view.id()));
+            recordDiscard(
+                    reason,
+                    stats.ready()
+                            + stats.unacked()
+                            + queues.parkedCount(view.id())
+                            + queues.unroutedCount(view.id()));
         }
     }
 

@@ -1,11 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.api.QueueStats;
-import io.mainstay.platform.DiscardReason;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueState;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.platform.DiscardReason;
 
 import java.util.function.BooleanSupplier;
@@ -85,7 +84,10 @@ final class QueueAutoDeleter {
 
     private void delete(BooleanSupplier stillDue, Runnable onAttempted) {
         if (!queue.isClosed()) {
-            queue.recordDeletion(queue.view.autoDelete() && !queue.isUnused() ? DiscardReason.QUEUE_AUTO_DELETED : DiscardReason.QUEUE_EXPIRED);
+            queue.recordDeletion(
+                    queue.view.autoDelete() && !queue.isUnused()
+                            ? DiscardReason.QUEUE_AUTO_DELETED
+                            : DiscardReason.QUEUE_EXPIRED);
         }
         dispatcher.deleteQueue(
                 queue.view,

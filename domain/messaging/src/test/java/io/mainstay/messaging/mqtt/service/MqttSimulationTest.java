@@ -1,13 +1,12 @@
 package io.mainstay.messaging.mqtt.service;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [MqttWorkload] under every fault, on four nodes that gain and lose replicas.
 class MqttSimulationTest {

@@ -125,7 +125,7 @@ final class MqttWorkload implements SimWorkload {
                         loop,
                         loop,
                         new FakeQueues(host),
-new NodeTimeout(0, _ -> 0),
+                        new NodeTimeout(0, _ -> 0),
                         () -> 1 << 20);
         host.every(
                 50 * MS,

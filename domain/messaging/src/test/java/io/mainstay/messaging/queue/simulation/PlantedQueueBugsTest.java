@@ -1,6 +1,5 @@
 package io.mainstay.messaging.queue.simulation;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -23,9 +22,9 @@ import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
 import io.mainstay.messaging.queue.state.PublishReply;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.SmallQueueMachines;
+import io.mainstay.platform.sim.LongTest;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -1,13 +1,12 @@
 package io.mainstay.messaging.queue.simulation;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mainstay.messaging.queue.simulation;
 
-import io.mainstay.platform.sim.LongTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -14,9 +13,9 @@ import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.state.PublishReply;
+import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -1,10 +1,10 @@
 package io.mainstay.head.config.spring;
 
-import io.mainstay.platform.TextDecoder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.configuration.properties.PropertyEntry;
 import io.mainstay.platform.OperatorFile;
+import io.mainstay.platform.TextDecoder;
 
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERNull;

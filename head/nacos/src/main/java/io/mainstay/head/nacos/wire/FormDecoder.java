@@ -106,11 +106,12 @@ public final class FormDecoder {
 
     /// As in Nacos, the charset of `Content-Type` does not count: early Go clients label UTF-8 as GBK.
     private Charset declaredCharset(List<Parameter> found) {
-        String name = found.stream()
-                                .filter(parameter -> parameter.name().equals("encoding"))
-                                .map(parameter -> parameter.decode(UTF_8).toString())
-                                .findFirst()
-                                .orElse(find("encoding"));
+        String name =
+                found.stream()
+                        .filter(parameter -> parameter.name().equals("encoding"))
+                        .map(parameter -> parameter.decode(UTF_8).toString())
+                        .findFirst()
+                        .orElse(find("encoding"));
         return name == null ? UTF_8 : Charset.forName(name, UTF_8);
     }
 
