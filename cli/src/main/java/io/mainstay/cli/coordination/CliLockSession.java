@@ -154,7 +154,7 @@ final class CliLockSession implements AutoCloseable {
             long remainingMs =
                     TimeUnit.SECONDS.toMillis(waitSeconds)
                             - (System.nanoTime() - startNanos) / 1_000_000;
-            request.put("waitMs", (int) Math.clamp(remainingMs, 0, MAX_WAIT_PER_REQUEST_MS));
+            request.put("waitMs", Math.clamp(remainingMs, 0, MAX_WAIT_PER_REQUEST_MS));
             try {
                 return ZnodeTreeOptions.number(client.put(path, request), "token");
             } catch (CliException failure) {

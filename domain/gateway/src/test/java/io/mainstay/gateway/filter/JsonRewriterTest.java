@@ -51,7 +51,7 @@ class JsonRewriterTest {
 
     private static byte[] removeAB(String json) {
         return new BodyEdit.JsonFieldEdit(List.of("a", "b"), null)
-                .apply(null, json.getBytes(UTF_8));
+                .apply(null, null, json.getBytes(UTF_8));
     }
 
     private static void removeB(JsonNode node, boolean recursive) {
