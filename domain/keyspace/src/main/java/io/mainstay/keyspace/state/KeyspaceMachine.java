@@ -485,7 +485,10 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public int writtenVersion() {
-        return editor.clients.hasLevel6() ? SNAPSHOT_VERSION : 1;
+        if (!editor.clients.hasLevel6()) {
+            return 1;
+        }
+        return moves.claims.isEmpty() ? 2 : SNAPSHOT_VERSION;
     }
 
     @Override
