@@ -5,7 +5,6 @@ import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
@@ -28,8 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,8 +60,7 @@ public final class ClusterManager implements AutoCloseable {
     private final NodeKeyManager keys;
     private final CaManager caManager;
     private final MemoryTree memory;
-    private volatile String zone = "";
-    private volatile NodeRoles roles = NodeRoles.ALL;
+    private final OwnMemberPublisher ownMember;
     private volatile LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<DataGroups> intent =
             () -> {
@@ -79,10 +75,7 @@ public final class ClusterManager implements AutoCloseable {
     private @Nullable VoterReconciler voterReconciler;
     private Threads.@Nullable Handle ticker;
     private final CompletableFuture<String> removed = new CompletableFuture<>();
-    private volatile SortedMap<String, String> clients = new TreeMap<>();
     private final AtomicBoolean seedJoinsEnabled = new AtomicBoolean();
-    private volatile boolean isStartPublished;
-    private volatile CompletableFuture<?> publishing = CompletableFuture.completedFuture(null);
 
     private ClusterManager(
             Platform platform,
@@ -97,6 +90,7 @@ public final class ClusterManager implements AutoCloseable {
         this.platform = platform;
         this.name = name;
         this.release = release;
+        this.ownMember = new OwnMemberPublisher(this, release, memory);
         this.addressBook = PeerAddressBook.read(platform.disk());
         this.link = new TcpPeerLink(platform.threads(), threads);
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
@@ -241,12 +235,12 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Sets this node's failure zone. Call before [#onStarted].
     public void setZone(String name) {
-        zone = name;
+        ownMember.setZone(name);
     }
 
     /// Call before [#onStarted].
     public void setRoles(NodeRoles configured) {
-        roles = configured;
+        ownMember.setRoles(configured);
     }
 
     /// Returns the link to pass to [RaftGroups#open].
@@ -318,7 +312,7 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Returns this node's name. Call once `meta` is replayed.
     public String name() {
-        int self = Check.present(groups, "raft groups are not open").nodeId();
+        int self = groups().nodeId();
         return name.isEmpty() ? members().defaultNameOf(self) : name;
     }
 
@@ -373,7 +367,7 @@ public final class ClusterManager implements AutoCloseable {
             reconciler.reconcile();
             caManager.rotateIfExpiring(opened);
             enableSeedJoins(opened);
-            republishIfOutdated(opened.nodeId());
+            ownMember.republishIfOutdated(opened.nodeId());
         } else if (!known.others().isEmpty()) {
             // The start may be waiting for leaders that joined while this node was down.
             opened.meta().awaitReadable(this::onMembersChanged, _ -> {});
@@ -395,8 +389,8 @@ public final class ClusterManager implements AutoCloseable {
     ///
     /// @param listeners the client listeners: `host:port` by protocol name
     public synchronized void onStarted(Map<String, String> listeners) {
-        RaftGroups opened = Check.present(groups, "raft groups are not open");
-        clients = new TreeMap<>(listeners);
+        RaftGroups opened = groups();
+        ownMember.setListeners(listeners);
         commands = new MemberCommandSubmitter(opened.meta(), machine);
         machine.addListener(this::onMembersChanged);
         onMembersChanged();
@@ -414,38 +408,18 @@ public final class ClusterManager implements AutoCloseable {
         voterReconciler =
                 new VoterReconciler(opened, machine, link, fitness, intent, dead, platform.clock());
         if (!addressBook.own().isEmpty()) {
-            publishing = publishOwnMember(addressBook.own());
+            ownMember.publishStart(addressBook.own());
         }
     }
 
     /// Announces the listeners that are open now. They replace those of [#onStarted].
     public void setListeners(Map<String, String> listeners) {
-        clients = new TreeMap<>(listeners);
-    }
-
-    /// Compares with the stored member each time, because an update may have failed.
-    private void republishIfOutdated(int self) {
-        ClusterMember known = machine.members().byNode().get(self);
-        if (known == null || !publishing.isDone()) {
-            return;
-        }
-
-        if (!isStartPublished && !address().isEmpty()) {
-            publishing = publishOwnMember(address());
-        } else if (!known.listeners().equals(clients) || !known.equals(withHeapAndRoles(known))) {
-            publishing =
-                    updateMember(self, member -> withHeapAndRoles(member.withListeners(clients)));
-        }
+        ownMember.setListeners(listeners);
     }
 
     /// Whether `meta` has this node's roles. A join does not carry them.
     public boolean areRolesPublished(int self) {
-        return !(machine.members().byNode().get(self) instanceof ClusterMember known)
-                || known.roles().equals(withHeapAndRoles(known).roles());
-    }
-
-    private ClusterMember withHeapAndRoles(ClusterMember member) {
-        return member.withHeapBytes(memory.heapBytes()).withRoles(roles);
+        return ownMember.areRolesPublished(self);
     }
 
     /// Lets nodes that know the shared secret join. Retried every second until it succeeds.
@@ -455,7 +429,7 @@ public final class ClusterManager implements AutoCloseable {
         }
         caManager
                 .ensureCa(opened, () -> listen(address()))
-                .thenCompose(ca -> publishOwnMember(address()))
+                .thenCompose(ca -> ownMember.publish(address()))
                 .whenComplete(
                         (result, failure) -> {
                             if (failure == null) {
@@ -483,46 +457,12 @@ public final class ClusterManager implements AutoCloseable {
                 new IOException("This node is starting: retry when it is ready."));
     }
 
-    private synchronized MemberCommandSubmitter commands() {
+    RaftGroups groups() {
+        return Check.present(groups, "raft groups are not open");
+    }
+
+    synchronized MemberCommandSubmitter commands() {
         return Check.present(commands, "the node is starting");
-    }
-
-    private CompletableFuture<ClusterMember> publishOwnMember(String own) {
-        int self = Check.present(groups, "raft groups are not open").nodeId();
-        return requireSuccess(
-                        machine.members().byNode().containsKey(self)
-                                ? commands()
-                                        .update(
-                                                self,
-                                                known -> ownMember(own, listenersAndFlags(known)))
-                                : commands()
-                                        .submit(new MemberCommand.Started(ownMember(own, clients))))
-                .thenApply(
-                        member -> {
-                            isStartPublished = true;
-                            return member;
-                        });
-    }
-
-    /// Only the first update after a start ends a drain.
-    private SortedMap<String, String> listenersAndFlags(ClusterMember known) {
-        return isStartPublished
-                ? known.withListeners(clients).clients()
-                : known.clientsAfterRestart(clients);
-    }
-
-    private ClusterMember ownMember(String own, SortedMap<String, String> listenersAndFlags) {
-        RaftGroups opened = Check.present(groups, "raft groups are not open");
-        return withHeapAndRoles(
-                new ClusterMember(
-                        opened.nodeId(),
-                        name(),
-                        opened.directoryId(),
-                        own,
-                        listenersAndFlags,
-                        zone,
-                        release,
-                        FormatLevel.NEWEST));
     }
 
     /// Called on the apply thread when a member was added, removed or changed its address.
@@ -540,8 +480,7 @@ public final class ClusterManager implements AutoCloseable {
     private synchronized void saveAddressBook() {
         // Read under the lock: tasks may acquire it in a different order than they were started in.
         ClusterMembers now = machine.members();
-        Map<Integer, String> others =
-                now.peerAddressesOf(Check.present(groups, "raft groups are not open").nodeId());
+        Map<Integer, String> others = now.peerAddressesOf(groups().nodeId());
         PeerAddressBook fresh = new PeerAddressBook(addressBook.own(), others, now.names());
         if (fresh.equals(addressBook)) {
             return;
@@ -571,13 +510,14 @@ public final class ClusterManager implements AutoCloseable {
         try {
             byte[] secret = Secrets.bytes(JoinToken.SECRET_BYTES);
             String address = prepareOwnAddress(own);
-            RaftGroups opened = Check.present(groups, "raft groups are not open");
+            RaftGroups opened = groups();
             long expiryMs = opened.meta().timeMs() + TOKEN_TTL.toMillis();
             return caManager
                     .ensureCa(opened, () -> listen(address()))
                     .thenCompose(
                             ca ->
-                                    publishOwnMember(address)
+                                    ownMember
+                                            .publish(address)
                                             .thenCompose(result -> invite(secret, expiryMs))
                                             .thenApply(
                                                     invited -> JoinToken.of(ca, secret).encode()));
@@ -650,15 +590,14 @@ public final class ClusterManager implements AutoCloseable {
         return updateMember(node, member -> member.with(preference));
     }
 
-    private CompletableFuture<ClusterMember> updateMember(
-            int node, UnaryOperator<ClusterMember> to) {
+    CompletableFuture<ClusterMember> updateMember(int node, UnaryOperator<ClusterMember> to) {
         return isStarting() ? rejectWhileStarting() : requireSuccess(commands().update(node, to));
     }
 
     /// Rotates the CA and reissues all node certificates while the nodes stay connected. A failure
     /// carries a user-facing message, and a retry resumes the rotation.
     public CompletableFuture<Void> rotateCa() {
-        RaftGroups opened = Check.present(groups, "raft groups are not open");
+        RaftGroups opened = groups();
         return isStarting() ? rejectWhileStarting() : caManager.rotate(opened);
     }
 
@@ -667,7 +606,7 @@ public final class ClusterManager implements AutoCloseable {
     ///
     /// @throws IOException with a user-facing message
     public void removeAllOthers() throws IOException {
-        int self = Check.present(groups, "raft groups are not open").nodeId();
+        int self = groups().nodeId();
         for (int node : members().byNode().keySet()) {
             if (node != self) {
                 commands().removeAndWait(node);

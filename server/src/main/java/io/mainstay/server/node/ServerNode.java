@@ -469,7 +469,7 @@ public final class ServerNode implements StartedNode {
                         core.groups(),
                         placement,
                         collector,
-                        NodeCore.peerAddress(config),
+                        JoinSettings.peerAddress(config),
                         !config.isExposed(),
                         contents,
                         services.get(GroupDirectory.class),

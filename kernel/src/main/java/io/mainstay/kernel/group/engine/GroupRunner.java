@@ -136,10 +136,10 @@ public final class GroupRunner implements SnapshotServer.Replica {
         return ready;
     }
 
-    /// Returns true once, when the group first becomes [ready][LocalGroup#isReady] or
+    /// Returns true once, when the group first becomes [ready][ReplicaStatusReader#isReady] or
     /// [broken][#isBroken]. Apply thread only.
     boolean becomesReady() {
-        if (ready || !(group.isReady() || isBroken())) {
+        if (ready || !(group.statusReader.isReady() || isBroken())) {
             return false;
         }
         ready = true;

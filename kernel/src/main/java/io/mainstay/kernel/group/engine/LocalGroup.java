@@ -19,7 +19,6 @@ import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.ReplicaSize;
-import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
@@ -28,11 +27,9 @@ import io.mainstay.kernel.group.proposal.ProposalQueue;
 import io.mainstay.kernel.group.proposal.ProposalTarget;
 import io.mainstay.kernel.group.snapshot.SnapshotOwner;
 import io.mainstay.kernel.group.transport.HoldRules;
-import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
-import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +65,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     public final ProposalQueue proposals;
     final LeadershipNotifier leadership = new LeadershipNotifier(this);
     final FenceState fenceState = new FenceState(this);
+    final ReplicaStatusReader statusReader = new ReplicaStatusReader(this);
     final long snapshotLogBytes;
     final HoldRules rules;
     final RaftScheduler scheduler;
@@ -398,11 +396,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     @Override
     public boolean isOutdated() {
-        RaftOutbox peers = scheduler.outbox();
-        return isFenced()
-                ? !soleVoter
-                        && peers.peers().stream().anyMatch(node -> peers.versionsOf(node) != null)
-                : remoteTail.isActive() && !remoteTail.isFollowing() && hasLiveLeader;
+        return statusReader.isOutdated();
     }
 
     @Override
@@ -412,33 +406,12 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     @Override
     public int lastEntryTerm() {
-        JournalRaftLog current = log;
-        BatchRef last = current.batchContaining(current.endOffset().offset() - 1);
-        return last != null
-                ? last.epoch
-                : current.latestSnapshotId().map(OffsetAndEpoch::epoch).orElse(0);
+        return statusReader.lastEntryTerm();
     }
 
     @Override
     public boolean isSkippingLog() {
         return logSkipper.isActive();
-    }
-
-    /// Whether the group has a leader and, if this replica serves reads, it has published what that
-    /// leader had committed at first contact. Apply thread only.
-    boolean isReady() {
-        if (isActiveLeader()) {
-            return true;
-        }
-        boolean follows = leader >= 0 && leader != nodeId && !isFenced();
-        // Data groups are served by their leader, so startup need not wait for a follower that is
-        // still catching up.
-        return follows
-                && (info.isPlaced()
-                        || (remoteTail.isFollowing()
-                                ? remoteTail.hasCaughtUp()
-                                : log.hasLeaderHighWatermark()
-                                        && applied + 1 >= log.committedEnd()));
     }
 
     /// Whether this replica is the leader and has applied all earlier terms. Leader timestamps and
@@ -536,32 +509,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     @Override
     public GroupStatus status() {
-        Role role =
-                isFenced() || newerFormat != null
-                        ? Role.FENCED
-                        : isActiveLeader()
-                                ? Role.LEADER
-                                : leader < 0 || leader == nodeId ? Role.STARTING : Role.FOLLOWER;
-        ReadIndex index = reads;
-        if (role == Role.FOLLOWER && index != null && !index.voters().contains(nodeId)) {
-            role = Role.OBSERVER;
-        }
-        JournalRaftLog current = log;
-        return new GroupStatus(
-                id,
-                name,
-                role,
-                term,
-                leader,
-                index == null ? List.of(nodeId) : index.voters(),
-                applied,
-                current.committedEnd(),
-                current.endOffset().offset(),
-                snapshotOffset,
-                current.startOffset(),
-                proposals.pendingBytes(),
-                rebuilds(),
-                current.appendedBytes());
+        return statusReader.status();
     }
 
     @Override
