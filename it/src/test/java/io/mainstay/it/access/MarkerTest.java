@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.access.api.Role;
+import io.mainstay.cli.CliJson;
 import io.mainstay.head.base.DerivedPort;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.it.access.MarkerReaders.Reader;
@@ -204,6 +205,37 @@ class MarkerTest {
         node.permit(user);
 
         assertThat(readAll(READERS, user)).containsOnlyKeys(Marker.PUBLISHED);
+    }
+
+    @Test
+    void anonymousCallerCannotRedirectTheSecretsThatFiltersAdd() throws Exception {
+        String addDefault = "POST /gateway/import?add=true";
+        String file = "{'spring':{'cloud':{'gateway':{'default-filters':['%s']}}}}";
+        String own = "{'uri':'lb://own','predicates':['Path=/own/**']}";
+        node.api(ROOT, "PUT /access", "{'open':['http']}", 200);
+        try {
+            node.api("", addDefault, file.formatted("RequestHeaderToRequestUri=X-To"), 403);
+
+            String saved = node.api("", "PUT /gateway/routes/own", own, 200);
+
+            node.api(ROOT, addDefault, file.formatted("AddRequestHeader=X-Key, s3cret"), 200);
+            assertThat(
+                            node.api(
+                                    "",
+                                    "PUT /gateway/routes/own",
+                                    own.replace("lb://own", "lb://other"),
+                                    403))
+                    .contains("redirect");
+
+            node.api(
+                    ROOT,
+                    "POST /gateway/versions/" + CliJson.member(CliJson.parse(saved), "revision"),
+                    "",
+                    200);
+            node.api("", "DELETE /gateway/routes/own", "", 200);
+        } finally {
+            node.api(ROOT, "PUT /access", "{'close':['http']}", 200);
+        }
     }
 
     @Test

@@ -23,8 +23,8 @@ final class AnonymousRouteGuard {
         return request.principal().name().isEmpty() && request.access().isAuthRequired();
     }
 
-    /// Rejects a change that adds or changes anything that runs a request script, or that
-    /// writes masked values back.
+    /// Rejects a change that adds or changes anything that runs a request script or sends a
+    /// stored secret, or that writes masked values back.
     static void check(AdminRequest request, RoutePlan current, RoutePlan next)
             throws RouteNamespaceGuard.Violation {
         if (!appliesTo(request)) {
@@ -48,7 +48,21 @@ final class AnonymousRouteGuard {
                     "changing a route that runs a RequestScript requires a user, because the script can read Redis keys",
                     "the credentials of an ADMIN or OPERATOR");
         }
+        boolean keepsSharedSecret =
+                hasSecret(
+                        next.defaultFilters().stream().filter(current.defaultFilters()::contains));
         for (RouteDefinition route : next.routes()) {
+            if (!unchanged.contains(route)
+                    && (keepsSharedSecret
+                            || (stored.contains(route) && hasSecret(route.filters().stream())))) {
+                AuditLog.denied("", "change of a route that sends a secret", "no credentials");
+                throw new RouteNamespaceGuard.Violation(
+                        403,
+                        "masked",
+                        "this change requires a user, because it could redirect the secrets that filters add on route '%s'"
+                                .formatted(route.id()),
+                        "the credentials of an ADMIN or OPERATOR");
+            }
             if (!stored.contains(route) && hasMask(route)) {
                 throw new RouteNamespaceGuard.Violation(
                         403,
@@ -66,6 +80,10 @@ final class AnonymousRouteGuard {
                 || Stream.concat(route.predicates().stream(), route.filters().stream())
                         .flatMap(clause -> clause.args().values().stream())
                         .anyMatch(value -> value.contains(MASK));
+    }
+
+    private static boolean hasSecret(Stream<Clause> filters) {
+        return filters.anyMatch(RouteRedactor.VALUES::redacts);
     }
 
     private static boolean hasScript(List<Clause> filters) {
