@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /// Generates a script from a seed, using only the AMQP 0-9-1 features on which Qpid Broker-J and
 /// RabbitMQ agree. It has no confirms, no `basic.nack`, no broker-specific arguments, and nothing
-/// that `docs/reference/protocols/amqp-deviations.md` lists for Qpid.
+/// that `docs/reference/protocols/amqp.md` lists for Qpid.
 final class StrictScriptMaker {
 
     private static final int QUEUES = 3;

@@ -2,7 +2,7 @@
 /// compares what a client sees after each step.
 ///
 /// Start with [ScriptMaker], which generates [ScriptStep]s from a seed. A [ScriptClient] runs them
-/// and reports each result as a [StepOutcome]. `docs/reference/protocols/amqp-deviations.md` lists the
+/// and reports each result as a [StepOutcome]. `docs/reference/protocols/amqp.md` lists the
 /// allowed differences.
 @NullMarked
 package io.mainstay.it.amqp.differential;

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The intended differences from Kafka. Each has a row in `docs/reference/protocols/kafka-deviations.md`.
+/// The intended differences from Kafka. Each has a row in `docs/reference/protocols/kafka.md`.
 enum KafkaDeviation {
     ERROR_DETAILS,
     ERROR_CHOICE,

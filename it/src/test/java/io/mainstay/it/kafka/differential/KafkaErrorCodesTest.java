@@ -261,10 +261,12 @@ class KafkaErrorCodesTest {
 
     @Test
     void everyDeviationIsDocumented() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/protocols/kafka-deviations.md"));
+        String page = Files.readString(Path.of("../docs/reference/protocols/kafka.md"));
+        int start = page.indexOf("## Differences from Kafka");
+        String section = page.substring(start, page.indexOf("\n## ", start));
         List<String> documented =
                 Pattern.compile("(?m)^\\| `([a-z-]+)` \\|")
-                        .matcher(page)
+                        .matcher(section)
                         .results()
                         .map(row -> row.group(1))
                         .toList();
