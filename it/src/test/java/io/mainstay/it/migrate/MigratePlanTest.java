@@ -309,7 +309,7 @@ class MigratePlanTest {
 
     @Test
     void loginsComeFromMavenPropertiesAndUrlsAsSpringReadsThem() throws IOException {
-        shop.write("pom.xml", "<project><properties><key>from-maven</key></properties></project>");
+        shop.write("pom.xml", "<project><properties><key>from-mävén</key></properties></project>");
         shop.replace(
                 ORDERS,
                 "spring:",
@@ -321,7 +321,7 @@ class MigratePlanTest {
         assertThat(plan.users())
                 .contains(
                         new PlannedUser("finder", "p@ss", true, false, List.of()),
-                        new PlannedUser("sender", "from-maven", true, true, List.of()));
+                        new PlannedUser("sender", "from-mävén", true, true, List.of()));
         assertThat(plan.settings()).containsEntry("eureka.port", "8762");
     }
 

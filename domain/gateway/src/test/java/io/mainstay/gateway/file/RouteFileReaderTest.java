@@ -136,7 +136,7 @@ class RouteFileReaderTest {
                                 .plan())
                 .isEqualTo(plan);
         assertThat(read("a.yml", YAML, StandardCharsets.UTF_16BE).problems().toString())
-                .contains("UTF-16");
+                .contains("save the file as UTF-8");
         assertThat(read("a.yml", YAML, StandardCharsets.ISO_8859_1).problems())
                 .containsExactly(
                         new Diagnostic(39, "the text is not UTF-8: save the file as UTF-8"));

@@ -130,8 +130,7 @@ record SeataBranchCaller(
             BranchCall call, SeataBranchTarget target, List<ResourceManager> asked) {
         if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
             // A branch from below format level 5 has no record that it failed in phase one, which
-            // is
-            // the usual cause. The earlier branches keep their rows locked during this wait.
+            // is the usual cause. The earlier branches keep their rows locked during this wait.
             return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
         }
         // Ending a commit early would lose it, so every long gap restarts its wait.

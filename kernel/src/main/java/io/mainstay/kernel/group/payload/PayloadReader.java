@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 /// Reads the payloads that a [JournalPayloadStore] indexes: from the cache, the journal or a
 /// sealed segment, or from another replica if they are corrupt locally.
 ///
-/// Any thread. A read that fails while the apply thread releases its record
-/// (copies it to the journal's end) is retried at the new location.
+/// Any thread. A read that fails while the apply thread releases its record is retried in the sealed
+/// segment.
 final class PayloadReader {
 
     private final int group;

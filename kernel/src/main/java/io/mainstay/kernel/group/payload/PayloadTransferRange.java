@@ -20,13 +20,14 @@ public record PayloadTransferRange(
         long releaseOffset,
         JournalPayloadStore payloads) {
 
-    /// Reads the payloads from the local disk into a response to
-    /// [io.mainstay.kernel.group.snapshot.SnapshotServer#REPAIR]. Blocks, so do not call it on a
+    /// Reads the payloads into a response to
+    /// [io.mainstay.kernel.group.snapshot.SnapshotServer#PAYLOADS]. Blocks, so do not call it on a
     /// kernel thread.
     ///
     /// @param max max bytes of the block, unless a single payload is larger
+    /// @param localOnly whether to read only the local disk, without falling back to other replicas
     /// @throws IOException if a payload was released meanwhile or is unreadable
-    public ByteBuffer read(int max) throws IOException {
+    public ByteBuffer read(int max, boolean localOnly) throws IOException {
         PayloadBlock.Builder block = new PayloadBlock.Builder();
         long reached = to;
         long blockOffset = livenessOffset;
@@ -39,13 +40,20 @@ public record PayloadTransferRange(
             }
             long address = range.address(i);
             try {
-                block.add(address, payloads.readLocal(address, bytes));
+                block.add(
+                        address,
+                        localOnly
+                                ? payloads.readLocal(address, bytes)
+                                : payloads.read(address, bytes));
             } catch (PayloadReleasedException e) {
                 if (releaseOffset < 0) {
                     throw e;
                 }
                 blockOffset = Math.max(livenessOffset, releaseOffset);
             } catch (IOException e) {
+                if (!localOnly) {
+                    throw e;
+                }
                 // An error would make the other replica retry.
                 reached = address;
                 break;
@@ -54,7 +62,8 @@ public record PayloadTransferRange(
         return encodeResponse(reached, block, blockOffset);
     }
 
-    /// Encodes the response to [io.mainstay.kernel.group.snapshot.SnapshotServer#REPAIR].
+    /// Encodes the response to [io.mainstay.kernel.group.snapshot.SnapshotServer#PAYLOADS] and
+    /// [io.mainstay.kernel.group.snapshot.SnapshotServer#REPAIR].
     public static ByteBuffer encodeResponse(
             long reached, PayloadBlock.Builder block, long blockOffset) {
         ByteBuffer encoded = block.isEmpty() ? ByteBuffer.allocate(0) : block.encode(blockOffset);

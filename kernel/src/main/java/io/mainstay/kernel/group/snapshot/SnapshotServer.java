@@ -35,13 +35,16 @@ public final class SnapshotServer implements BulkLink.Handler {
     /// REPAIR    like SEGMENTS, for a replica with corrupt payloads; reads only the local disk
     ///           and ignores the snapshot id
     ///           → end address of the response (8) | a PayloadBlock, or nothing if none is live
+    /// PAYLOADS  like REPAIR, for the snapshot; may read from other replicas
     /// LOG       position (4) → committed batches from the header's offset, less that many bytes
     /// STATE     position (4) → the size of the snapshot's state file (8) | its bytes from that position
     /// ```
     /// An empty response means that the snapshot is deleted or is not the latest.
     public static final byte LENGTH = 1;
 
-    // The number 2 is reserved.
+    /// Sent by a node of 0.4.0 until it has replayed `meta`.
+    public static final byte PAYLOADS = 2;
+
     public static final byte FILES = 3;
     public static final byte FILE = 4;
     public static final byte REPAIR = 5;
@@ -137,7 +140,7 @@ public final class SnapshotServer implements BulkLink.Handler {
         OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
         return switch (type) {
             case LENGTH -> readAsync(() -> length(replica.snapshotSource(), snapshot));
-            case REPAIR, SEGMENTS ->
+            case PAYLOADS, REPAIR, SEGMENTS ->
                     payloads(
                             replica,
                             type,
@@ -248,7 +251,7 @@ public final class SnapshotServer implements BulkLink.Handler {
                     .thenCompose(range -> readAsync(() -> range.read(max)));
         }
         return select(replica, source -> source.selectForTransfer(from, to, span))
-                .thenCompose(range -> readAsync(() -> range.read(max)));
+                .thenCompose(range -> readAsync(() -> range.read(max, type == REPAIR)));
     }
 
     private CompletionStage<ByteBuffer> batches(Replica replica, long offset, int position) {

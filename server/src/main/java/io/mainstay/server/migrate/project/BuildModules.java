@@ -1,6 +1,6 @@
 package io.mainstay.server.migrate.project;
 
-import java.io.StringReader;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,7 +115,9 @@ public final class BuildModules {
         StringBuilder text = new StringBuilder();
         try {
             XMLStreamReader reader =
-                    factory.createXMLStreamReader(new StringReader(files.text(file).strip()));
+                    factory.createXMLStreamReader(
+                            new ByteArrayInputStream(
+                                    files.bytes(file, ProjectFiles.MAX_TEXT_BYTES)));
             while (reader.hasNext()) {
                 switch (reader.next()) {
                     case XMLStreamConstants.START_ELEMENT -> {
