@@ -64,6 +64,34 @@ class UpgradeFromReleaseTest {
         }
     }
 
+    /// The new node does not know the format level before it has installed the snapshot of `meta`.
+    @Test
+    void releaseJoinsUpgradedNodesBeforeFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(2)) {
+            for (NodeProcess node : cluster.nodes()) {
+                assertThat(node.terminate()).isTrue();
+                node.restart(JavaProcess.sameClasspath());
+            }
+            Set<Path> earlier = snapshotManifests();
+            fillSingleReplicaQueue(cluster.node(1), "orders");
+            Conditions.await(
+                    "a new snapshot of meta",
+                    Workload.DEADLINE,
+                    () ->
+                            snapshotManifests().stream()
+                                    .anyMatch(
+                                            file ->
+                                                    file.getParent().endsWith("0")
+                                                            && !earlier.contains(file)));
+
+            NodeProcess joined = cluster.join();
+
+            try (var connection = CrossGroupLoad.connect(joined)) {
+                assertThat(connection.createChannel().basicGet("orders", true)).isNotNull();
+            }
+        }
+    }
+
     /// Lists the first node's snapshots of one raft group of each durable kind.
     private Set<Path> snapshotManifests() throws IOException {
         Set<Path> manifests = new HashSet<>();
