@@ -162,8 +162,7 @@ class ClusterStatusSnapshotTest {
                 .isEqualTo("Any one node may be lost, or two if one of them has no data replicas.");
         ClusterStatusSnapshot four = five(1, 3, 4, 5);
         assertThat(four.messages().summary())
-                .isEqualTo(
-                        "No node with data replicas may be lost at this moment: n2 is unreachable.");
+                .isEqualTo("No node but n4 or n5 may be lost at this moment: n2 is unreachable.");
         assertThat(four.canStop(5)).isTrue();
         assertThat(four.canStop(3)).isFalse();
         assertThat(five(1, 4, 5).messages().summary())
@@ -248,7 +247,9 @@ class ClusterStatusSnapshotTest {
         assertThat(second.steps())
                 .anyMatch(step -> step.contains("of the 2 remaining nodes, 1 is a voter"));
         assertThat(NodeRemovalPlan.immediate(three, 1, _ -> List.of()).losesData()).isTrue();
-        ClusterStatusSnapshot lost = snapshot(3, List.of(1, 2, 3), 2, 3);
+        ClusterStatusSnapshot lost =
+                snapshot(3, List.of(1, 2, 3), 2, 3)
+                        .withIntent(Map.of(QUEUES, DataGroup.settled(QUEUES, 1, List.of(1), 1)));
         assertThat(NodeRemovalPlan.immediate(lost, 1, _ -> List.of()).losesData()).isTrue();
         assertThat(NodeRemovalPlan.immediate(lost, 2, _ -> List.of()).problem())
                 .contains("n1 is unreachable");

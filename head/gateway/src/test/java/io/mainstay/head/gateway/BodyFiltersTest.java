@@ -231,7 +231,7 @@ class BodyFiltersTest {
     }
 
     @Test
-    void neitherARangeNorAnInvalidByteSkipsARewrite() throws Exception {
+    void rangeDoesNotSkipARewrite() throws Exception {
         byte[] body = "é secret".getBytes(StandardCharsets.ISO_8859_1);
         try (ScriptedService service =
                 fixed("200 OK", "Content-Type: text/plain; charset=ISO-8859-1", body)) {
@@ -243,6 +243,11 @@ class BodyFiltersTest {
             send("GET", "/", "", "Range", "items=0-9");
             assertThat(service.heads().getLast()).contains("items=0-9");
         }
+    }
+
+    @Test
+    void invalidByteDoesNotSkipARewrite() throws Exception {
+        byte[] body = "é secret".getBytes(StandardCharsets.ISO_8859_1);
         try (ScriptedService service = fixed("200 OK", "Content-Type: text/plain", body)) {
             gateway.route("all", service.url(), "RewriteResponseBody=secret, x");
             assertThat(send("GET", "/", "").statusCode()).isEqualTo(502);
