@@ -231,7 +231,7 @@ class DtmProtocolsTest {
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Fly", new byte[0]))
                 .hasMessageContaining("UNIMPLEMENTED");
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", new byte[] {10, 5, 'x'}))
-                .hasMessageContaining("protobuf message is truncated");
+                .hasMessageContaining("protobuf message is malformed");
     }
 
     private static byte[] topic(String name, String address) {
