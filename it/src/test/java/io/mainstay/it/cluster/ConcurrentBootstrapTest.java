@@ -9,6 +9,8 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
+import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
@@ -112,15 +114,14 @@ class ConcurrentBootstrapTest {
         }
     }
 
+    private CompletableFuture<NodeProcess> startAsync(int number) {
+        return CompletableFuture.supplyAsync(
+                () -> start(number), task -> Thread.ofPlatform().start(task));
+    }
+
     private void startAll() throws Exception {
         List<CompletableFuture<NodeProcess>> starts =
-                IntStream.range(0, 3)
-                        .mapToObj(
-                                i ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> start(i),
-                                                task -> Thread.ofPlatform().start(task)))
-                        .toList();
+                IntStream.range(0, 3).mapToObj(this::startAsync).toList();
         for (CompletableFuture<NodeProcess> started : starts) {
             nodes.add(started.get());
         }
@@ -171,6 +172,51 @@ class ConcurrentBootstrapTest {
         try (NodeProcess alone = NodeProcess.start(directory.resolve("1"))) {
             assertThat(RedisProbe.call(alone, "GET owner")).isEqualTo("1");
         }
+    }
+
+    /// Stops a cluster whose key has changed since a backup, and restores that on the first node.
+    private void restoreFirstNode() throws Exception {
+        startAll();
+        NodeProcess first = nodes.getFirst();
+        String backup = directory.resolve("all.backup").toString();
+        CliRunner cli = new CliRunner(directory);
+        assertThat(RedisProbe.call(first, "SET key before")).isEqualTo("OK");
+        assertThat(cli.run(Map.of(), "backup", backup, "--server", first.httpUrl()).exitCode())
+                .isZero();
+        assertThat(RedisProbe.call(first, "SET key after")).isEqualTo("OK");
+        nodes.forEach(NodeProcess::kill);
+        tearDown();
+        nodes.clear();
+        Path data = directory.resolve("0/data");
+        empty(data);
+        assertThat(cli.run(Map.of(), "restore", backup, "--data", data.toString()).exitCode())
+                .isZero();
+    }
+
+    @Test
+    void restoredNodeThatStartsFirstLeavesTheIntactMajorityInService() throws Exception {
+        restoreFirstNode();
+        CompletableFuture<NodeProcess> restored = startAsync(0);
+        Conditions.await(
+                "the peer port of the restored node",
+                TIMEOUT,
+                () -> ClusterDirectory.isListening(addresses.getFirst()));
+        for (var intact : List.of(startAsync(1), startAsync(2))) {
+            nodes.add(intact.get());
+        }
+
+        assertThatThrownBy(() -> nodes.add(restored.get()))
+                .hasMessageContaining("Clusters cannot be merged");
+        assertThat(RedisProbe.call(nodes.getFirst(), "GET key")).isEqualTo("after");
+    }
+
+    @Test
+    void emptyNodesJoinTheRestoredOne() throws Exception {
+        restoreFirstNode();
+        empty(directory.resolve("1/data"));
+        empty(directory.resolve("2/data"));
+        startAll();
+        assertThat(RedisProbe.call(nodes.getLast(), "GET key")).isEqualTo("before");
     }
 
     @Test

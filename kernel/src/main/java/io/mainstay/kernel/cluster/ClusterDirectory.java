@@ -20,8 +20,8 @@ public final class ClusterDirectory {
     /// The marker file of a data directory that was recovered as a single-node cluster.
     private static final String RECOVERED = "recovered";
 
-    /// The marker file of a data directory that was restored from a backup.
-    private static final String FROM_BACKUP = "from-backup";
+    /// The marker file of a data directory with part 1 of a restore.
+    private static final String FIRST_PART = "first-part";
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -69,17 +69,17 @@ public final class ClusterDirectory {
     }
 
     /// Whether the data directory bootstrapped its own cluster, and has never offered other nodes to
-    /// join it. A restored one may come from a larger cluster.
+    /// join it. That includes a restored backup, unless it was restored in parts.
     public static boolean hasAlwaysBeenAlone(Platform platform) throws IOException {
         return hasOwnCluster(platform)
                 && !wasRemoved(platform.disk())
-                && !platform.disk().exists(FROM_BACKUP)
+                && !platform.disk().exists(FIRST_PART)
                 && PeerKeys.read(platform.disk()) == null;
     }
 
-    /// Marks the directory as restored. Durable on return.
-    public static void markFromBackup(Disk disk) throws IOException {
-        disk.open(FROM_BACKUP, true).close();
+    /// Marks the directory as the one that the other parts of a restore join. Durable on return.
+    public static void markFirstPart(Disk disk) throws IOException {
+        disk.open(FIRST_PART, true).close();
         disk.syncDirectory("");
     }
 

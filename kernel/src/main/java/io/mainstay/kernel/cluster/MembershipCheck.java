@@ -30,8 +30,8 @@ final class MembershipCheck {
     private static final Duration REACHABLE_PEER_TIMEOUT = Duration.ofSeconds(10);
 
     static final String REMOVED_MESSAGE =
-            "This node was removed from its cluster, and its data directory no longer belongs to one: start it with --discard to move the old data aside; it can then join"
-                    + " again as a new node";
+            "This node was removed from its cluster, or the cluster was recovered or restored without it. To rejoin as a new node, start it with --discard, which moves"
+                    + " the old data aside. Keep that data if it has writes that the cluster has lost";
 
     private final Disk disk;
     private final TcpPeerLink link;

@@ -98,6 +98,7 @@ final class SeedDiscovery {
             if (!awaitsAll || waitReasons.isEmpty()) {
                 return;
             }
+            waitReasons.add("to run this node alone, remove cluster.nodes");
             backOff(waitReasons);
         }
     }

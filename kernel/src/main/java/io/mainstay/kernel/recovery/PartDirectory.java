@@ -1,6 +1,7 @@
 package io.mainstay.kernel.recovery;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.cluster.RestorePart;
 import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.directory.NodeIdentity;
@@ -45,6 +46,7 @@ public record PartDirectory(Platform platform, int segmentBytes) {
             ForceNewCluster.run(platform, journal, dataGroups, remoteGroups.keySet());
         }
         NodeIdentity.markFormatLevel(platform.disk(), FormatLevel.NEWEST);
+        ClusterDirectory.markFirstPart(platform.disk());
     }
 
     /// Prepares any other part.

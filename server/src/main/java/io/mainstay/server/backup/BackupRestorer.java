@@ -7,7 +7,6 @@ import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClockKeeper;
-import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -295,7 +294,6 @@ public final class BackupRestorer {
             RestoreMarker.write(disk);
         }
         NewDirectoryMarker.write(disk);
-        ClusterDirectory.markFromBackup(disk);
         disk.delete(UNFINISHED_MARKER);
         disk.syncDirectory("");
     }
