@@ -213,6 +213,35 @@ class TransactionNamespacesTest {
         }
     }
 
+    @Test
+    void stoppingAHalfMessageNeedsThePermissionToPublishIt() throws Exception {
+        node.createTeamUser("other", "OPERATOR", "team-a");
+        node.asRoot(
+                "rabbitmq",
+                "PUT",
+                "/api/permissions/team-a/other",
+                "{'configure':'','write':'','read':''}");
+        try (Connection connection = node.amqp("a", "team-a")) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.basicPublish(
+                    "",
+                    "work",
+                    new AMQP.BasicProperties.Builder()
+                            .messageId("stopped")
+                            .headers(Map.of("x-hold", "checks"))
+                            .build(),
+                    new byte[0]);
+            channel.waitForConfirmsOrDie(DEADLINE.toMillis());
+        }
+        String gid =
+                AdminMarkerReaders.findAll(node, "/transactions?namespace=team-a", "(stopped@\\w+)")
+                        .getFirst();
+        String stop = "POST /transactions/" + gid + "/stop";
+        node.api("other", stop, "{'reason':'test'}", 403);
+        node.api("a", stop, "{'reason':'test'}", 200);
+    }
+
     private static String next(Channel channel) {
         GetResponse message =
                 Conditions.awaitValue("a message", DEADLINE, () -> channel.basicGet("work", true));

@@ -1,8 +1,6 @@
 package io.mainstay.head.http.transactions;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.access.api.Authorizer;
-import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.SecretRedactor;
 import io.mainstay.common.Result;
@@ -16,10 +14,8 @@ import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
-import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.JobScheduler;
-import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.vertx.core.http.HttpMethod;
 
@@ -31,9 +27,8 @@ import java.util.function.Consumer;
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
 /// @param transactions `null` if this node does not run them
-/// @param messaging `null` if this node has no queues
 record JobCalls(
-        @Nullable GlobalTransactionCoordinator transactions, @Nullable Messaging messaging) {
+        @Nullable GlobalTransactionCoordinator transactions, QueueTargetGuard queueTargets) {
 
     private static final int BODY_BYTES = 256 << 10;
 
@@ -145,37 +140,13 @@ record JobCalls(
                                     ScheduledJob.NEVER,
                                     0,
                                     "");
-                    if (authorizeQueueTarget(request, job.target())) {
+                    if (queueTargets.authorize(request, job.target())) {
                         service.putIf(
                                 request.condition(),
                                 job,
                                 auditedResponder(request, "job " + job.name()));
                     }
                 });
-    }
-
-    /// A job publishes on behalf of its creator, who therefore needs the permissions of an AMQP
-    /// client. Responds with 403 and returns false otherwise.
-    private boolean authorizeQueueTarget(AdminRequest request, String target)
-            throws BadRequestException {
-        if (messaging == null
-                || Authorizer.isClusterOperator(request.principal())
-                || !QueueAddress.isQueueAddress(target)) {
-            return true;
-        }
-        QueueAddress address;
-        try {
-            address = QueueAddress.parse(target, request.namespace());
-        } catch (IllegalArgumentException invalid) {
-            throw new BadRequestException("target", String.valueOf(invalid.getMessage()), "");
-        }
-        Principal user = request.principal();
-        if (address.isWritableBy(
-                user.name(), Authorizer.topicWriter(user), messaging.topology().view())) {
-            return true;
-        }
-        request.denyByAcl("publish to " + address.describe());
-        return false;
     }
 
     private static void remove(JobScheduler service, AdminRequest request)

@@ -16,6 +16,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.InternalTransactions;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionKind;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -39,8 +42,11 @@ final class TransactionCalls {
     private static final int MAX_REASON_LENGTH = 500;
 
     private final @Nullable GlobalTransactionCoordinator transactions;
+    private final QueueTargetGuard queueTargets;
 
-    TransactionCalls(@Nullable GlobalTransactionCoordinator transactions) {
+    TransactionCalls(
+            @Nullable GlobalTransactionCoordinator transactions, QueueTargetGuard queueTargets) {
+        this.queueTargets = queueTargets;
         this.transactions = transactions;
     }
 
@@ -296,23 +302,46 @@ final class TransactionCalls {
                                 "reason is too long: " + reason.length() + " characters",
                                 "at most " + MAX_REASON_LENGTH);
                     }
-                    String user = request.principal().displayName();
-                    String suffix = AdminAuditLog.namespaceSuffix(request.namespace());
-                    service.operate(
-                            request.pathParam(0),
-                            new OperatorRequest(action, branch, user, reason),
-                            request.onLoop(
-                                    outcome -> {
-                                        AdminAuditLog.log(
-                                                request.principal(),
-                                                lowerCaseName(action)
-                                                        + " of transaction "
-                                                        + request.pathParam(0)
-                                                        + suffix,
-                                                auditOutcome(outcome));
-                                        respond(request, outcome);
-                                    }));
+                    operateIfAuthorized(
+                            service,
+                            request,
+                            new OperatorRequest(
+                                    action, branch, request.principal().displayName(), reason));
                 });
+    }
+
+    private void operateIfAuthorized(
+            GlobalTransactionCoordinator service, AdminRequest request, OperatorRequest operation)
+            throws BadRequestException {
+        String gid = request.pathParam(0);
+        String audited =
+                lowerCaseName(operation.action())
+                        + " of transaction "
+                        + gid
+                        + AdminAuditLog.namespaceSuffix(request.namespace());
+        Consumer<Result<GlobalTransaction>> done =
+                outcome -> {
+                    AdminAuditLog.log(request.principal(), audited, auditOutcome(outcome));
+                    respond(request, outcome);
+                };
+        service.read(
+                gid,
+                request.onLoop(
+                        found -> {
+                            if (!(found instanceof Result.Applied(var transaction))) {
+                                done.accept(found);
+                            } else if (isAuthorized(request, transaction)) {
+                                service.operate(gid, operation, request.onLoop(done));
+                            }
+                        }));
+    }
+
+    /// A half message belongs to its virtual host.
+    private boolean isAuthorized(AdminRequest request, GlobalTransaction transaction) {
+        return !InternalTransactions.isHalfMessage(transaction)
+                || queueTargets.authorize(
+                        request,
+                        QueueAddress.parse(transaction.branches().getFirst().forward().target()));
     }
 
     private static void respond(AdminRequest request, Result<GlobalTransaction> outcome) {

@@ -17,9 +17,10 @@ public final class TransactionRoutes {
     public static List<AdminRoute> of(AdminContext context) {
         GlobalTransactionCoordinator transactions =
                 context.find(GlobalTransactionCoordinator.class);
+        QueueTargetGuard queueTargets = new QueueTargetGuard(context.find(Messaging.class));
         List<AdminRoute> routes = new ArrayList<>();
-        routes.addAll(new TransactionCalls(transactions).routes());
-        routes.addAll(new JobCalls(transactions, context.find(Messaging.class)).routes());
+        routes.addAll(new TransactionCalls(transactions, queueTargets).routes());
+        routes.addAll(new JobCalls(transactions, queueTargets).routes());
         return routes;
     }
 
