@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 import io.mainstay.transactions.client.Barrier;
@@ -57,6 +58,17 @@ class GlobalTransactionsTest {
             node.close();
         }
         shop.close();
+    }
+
+    @Test
+    void clientFailsOverToTheNextAddress() throws Exception {
+        TransactionClient.to(
+                        "http://ann:a,b@127.0.0.1:%d, http://127.0.0.1:%d"
+                                .formatted(ReservedPorts.reserve(), node.dtmPort()))
+                .saga("failover")
+                .step(shop.url("/take"), "", "{}")
+                .submitAndWait();
+        assertThat(shop.paths("failover")).containsExactly("/take");
     }
 
     private static TestHttp.Response post(String call, String json) throws Exception {

@@ -122,7 +122,11 @@ class ClientFailoverTest {
                                 return assertThat(old.mightContain(name, "key")).isTrue();
                             },
                             () ->
-                                    TransactionClient.to("http://127.0.0.1:" + survivor.dtmPort())
+                                    TransactionClient.to(
+                                                    "http://127.0.0.1:%d,http://127.0.0.1:%d"
+                                                            .formatted(
+                                                                    victim.dtmPort(),
+                                                                    survivor.dtmPort()))
                                             .saga(name)
                                             .step(service.url("/take"), "", "{}")
                                             .submit());

@@ -8,8 +8,8 @@ import java.time.Duration;
 @ConfigurationProperties("mainstay.transactions")
 public class MainstayTransactionsProperties {
 
-    /// Address of the node's transaction API. Put `user:password@` before the host if the node
-    /// requires authentication.
+    /// Address of the node's transaction API, or those of a cluster's nodes, separated by commas. Put
+    /// `user:password@` before each host if the nodes require authentication.
     private String node = "http://localhost:36789";
 
     /// Address at which the node calls this application to compensate steps: a URL, or lb://

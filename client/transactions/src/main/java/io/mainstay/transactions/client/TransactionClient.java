@@ -20,6 +20,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
@@ -45,6 +48,9 @@ public final class TransactionClient {
     /// Retries of an unavailable node last this long, which covers a leader election.
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
 
+    /// A password may contain a comma.
+    private static final Pattern NODE_SEPARATOR = Pattern.compile("\\s*,\\s*(?=https?://)");
+
     private static final long RETRY_BACKOFF_MS = 200;
     private static final int MIN_ATTEMPTS = 3;
     private static final int OK = 200;
@@ -57,36 +63,43 @@ public final class TransactionClient {
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(CONNECT_TIMEOUT)
                     .build();
-    private final URI base;
-    private final String authorization;
+    private final List<Node> nodes;
     private final String application;
 
-    private TransactionClient(URI base, String authorization, String application) {
-        this.application = application;
-        this.base = base;
-        this.authorization = authorization;
+    /// The index of the node that gets the next request.
+    private final AtomicInteger current = new AtomicInteger();
+
+    private record Node(URI base, String authorization) {
+        static Node parse(String address) {
+            URI uri = URI.create(address);
+            String user = uri.getUserInfo();
+            String authorization =
+                    user == null
+                            ? ""
+                            : "Basic "
+                                    + Base64.getEncoder()
+                                            .encodeToString(user.getBytes(StandardCharsets.UTF_8));
+            String host = uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
+            return new Node(
+                    URI.create(uri.getScheme() + "://" + host + "/api/dtmsvr/"), authorization);
+        }
     }
 
-    /// @param node such as `http://localhost:36789`; put `user:password@` before the host if the
-    ///     node requires authentication
-    public static TransactionClient to(String node) {
-        URI uri = URI.create(node);
-        String user = uri.getUserInfo();
-        String authorization =
-                user == null
-                        ? ""
-                        : "Basic "
-                                + Base64.getEncoder()
-                                        .encodeToString(user.getBytes(StandardCharsets.UTF_8));
-        String host = uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
+    private TransactionClient(List<Node> nodes, String application) {
+        this.nodes = nodes;
+        this.application = application;
+    }
+
+    /// @param nodes such as `http://localhost:36789`, or the URLs of a cluster's nodes, separated by
+    ///     commas. Put `user:password@` before each host if the nodes require authentication
+    public static TransactionClient to(String nodes) {
         return new TransactionClient(
-                URI.create(uri.getScheme() + "://" + host + "/api/dtmsvr/"), authorization, "");
+                NODE_SEPARATOR.splitAsStream(nodes).map(Node::parse).toList(), "");
     }
 
     /// Returns a client that sends this name as its `User-Agent`, by which the node's service map recognizes the application.
     public TransactionClient named(String applicationName) {
-        return new TransactionClient(
-                base, authorization, applicationName.replaceAll("[^ -~]", "?"));
+        return new TransactionClient(nodes, applicationName.replaceAll("[^ -~]", "?"));
     }
 
     /// Creates a saga with a random gid.
@@ -143,10 +156,9 @@ public final class TransactionClient {
     /// @param path the end of the registered URL
     public boolean isCancelling(Barrier.Call call, String path, String payload)
             throws TransactionException {
-        URI query = base.resolve("query?" + QueryStringCodec.format(Map.of("gid", call.gid())));
+        String query = "query?" + QueryStringCodec.format(Map.of("gid", call.gid()));
         JsonObject found =
-                JsonParser.parseString(send("query", request(query).GET().build()))
-                        .getAsJsonObject();
+                JsonParser.parseString(send(query, HttpRequest.Builder::GET)).getAsJsonObject();
         if (!(found.get("transaction") instanceof JsonObject transaction)
                 || !text(transaction, "status").equals("aborting")) {
             return false;
@@ -167,7 +179,7 @@ public final class TransactionClient {
         return fields.has(name) ? fields.get(name).getAsString() : "";
     }
 
-    /// Sends a request to the node. Retries if the response is lost, which is safe because all
+    /// Sends a request to a node. Retries at the next one if the response is lost, which is safe because all
     /// requests are idempotent.
     ///
     /// @return the response body
@@ -175,38 +187,39 @@ public final class TransactionClient {
     /// @throws TransactionException.Undecided if there is no response, or the transaction is still
     ///     in progress
     String callCoordinator(String call, Map<String, Object> fields) throws TransactionException {
-        return send(
-                call,
-                request(base.resolve(call))
-                        .POST(BodyPublishers.ofString(JSON.toJson(fields)))
-                        .build());
+        return send(call, request -> request.POST(BodyPublishers.ofString(JSON.toJson(fields))));
     }
 
-    private String send(String call, HttpRequest request) throws TransactionException {
+    private String send(String call, UnaryOperator<HttpRequest.Builder> method)
+            throws TransactionException {
         long startNanos = System.nanoTime();
+        int minAttempts = MIN_ATTEMPTS * nodes.size();
         for (int attempt = 1; ; attempt++) {
-
+            int index = current.get();
+            Node node = nodes.get(index);
+            HttpRequest request = method.apply(request(node, call)).build();
             try {
                 if (attempt > 1) {
                     Thread.sleep(RETRY_BACKOFF_MS);
                 }
                 HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
                 if (response.statusCode() != UNAVAILABLE
-                        || (attempt >= MIN_ATTEMPTS
+                        || (attempt >= minAttempts
                                 && System.nanoTime() - startNanos > RETRY_PERIOD.toNanos())) {
                     checkStatus(call, response);
                     return response.body();
                 }
             } catch (IOException e) {
-                if (attempt >= MIN_ATTEMPTS) {
+                if (attempt >= minAttempts) {
                     throw new TransactionException.Undecided(
-                            base + " did not respond to " + call, e);
+                            node.base() + " did not respond to " + call, e);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new TransactionException.Undecided(
                         "Interrupted while waiting for the node", e);
             }
+            current.compareAndSet(index, (index + 1) % nodes.size());
         }
     }
 
@@ -252,14 +265,16 @@ public final class TransactionClient {
         }
     }
 
-    private HttpRequest.Builder request(URI uri) {
+    private HttpRequest.Builder request(Node node, String call) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri)
+                HttpRequest.newBuilder(node.base().resolve(call))
                         .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
         if (!application.isEmpty()) {
             request.header("User-Agent", application);
         }
-        return authorization.isEmpty() ? request : request.header("Authorization", authorization);
+        return node.authorization().isEmpty()
+                ? request
+                : request.header("Authorization", node.authorization());
     }
 }

@@ -29,7 +29,7 @@ record RequestIdentity(String scope, String otherFields) {
             Pattern.compile(
                     "[cx]srf|captcha|user-agent|^sec-|^authorization$", Pattern.CASE_INSENSITIVE);
 
-    /// The headers that clients, proxies and tracers set anew for each attempt.
+    /// The headers that clients, proxies and tracers change for each attempt.
     private static final Pattern PER_ATTEMPT =
             Pattern.compile(
                     "^(?:host|connection|keep-alive|te|expect|transfer-encoding|content-length|content-type"
