@@ -34,6 +34,9 @@ class MajorityLostTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String QUEUE = "orders";
     private static final int MESSAGES = 50;
+    private static final int OTHER_QUEUES = 20;
+    private static final String SUMMARY =
+            "%d queues with %d messages".formatted(1 + OTHER_QUEUES, MESSAGES + OTHER_QUEUES);
 
     /// Matches a node that has not applied all entries.
     private static final Pattern BEHIND = Pattern.compile("\"behind\"\\s*:\\s*[1-9]");
@@ -95,6 +98,7 @@ class MajorityLostTest {
                             "Nothing was changed");
             CliRunner.Result recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
+            assertThat(recovered.out()).contains(SUMMARY);
             two.restart();
             awaitRegistered(two, registered);
             assertThat(readyCount(two)).isEqualTo(MESSAGES);
@@ -124,6 +128,11 @@ class MajorityLostTest {
             for (int i = 0; i < MESSAGES; i++) {
                 channel.basicPublish(
                         "", QUEUE, MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[100]);
+            }
+            for (int i = 0; i < OTHER_QUEUES; i++) {
+                channel.queueDeclare("other-" + i, true, false, false, null);
+                channel.basicPublish(
+                        "", "other-" + i, MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[1]);
             }
             channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
@@ -169,6 +178,7 @@ class MajorityLostTest {
         CliRunner.Result restored =
                 new CliRunner(directory).run(Map.of(), "restore", backup, "--data", data("copy"));
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
+        assertThat(restored.out()).contains(SUMMARY);
         try (NodeProcess copy = NodeProcess.start(directory.resolve("copy"))) {
             awaitRegistered(copy, registered);
             assertThat(readyCount(copy)).isEqualTo(MESSAGES);

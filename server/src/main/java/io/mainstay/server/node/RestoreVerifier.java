@@ -6,9 +6,9 @@ import io.mainstay.common.Result;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -18,12 +18,14 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 
 /// Verifies a restored data directory with a trial start: opens it with the normal startup code,
@@ -47,35 +49,34 @@ public final class RestoreVerifier {
             Map<Integer, List<String>> namesByGroup,
             List<RemoteSegment> evictedSegments) {}
 
-    private static final int MAX_POLLS = 70;
-    private static final long POLL_INTERVAL_MS = 100;
-
     /// Removes the other members of the original cluster, which do not belong to the new one.
     private static void removeOldMembers(NodeCore core) throws IOException {
         if (core.cluster().members().byNode().size() > 1) {
             core.cluster().onStarted(Map.of());
             core.cluster().removeAllOthers();
-            awaitQueues(core.services().get(MessagingTotals.class));
         }
     }
 
-    /// The leader of a replicated queue first waits for the other nodes' reports, and has no stats
-    /// until then.
-    private static void awaitQueues(MessagingTotals totals) throws IOException {
-        for (int attempt = 0;
-                attempt < MAX_POLLS && hasNoMessageCounts(totals.compute());
-                attempt++) {
-            try {
-                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
+    /// Asks each queue, because its published stats lag while its leader starts. The calling thread
+    /// is the session's event loop.
+    private static long countMessages(Messaging messaging, List<QueueView> queues)
+            throws IOException {
+        BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
+        List<Long> counts = new ArrayList<>();
+        List<QueueView> available = queues.stream().filter(messaging::isAvailable).toList();
+        try (QueueSession session = messaging.openSession(loop::add, "restore")) {
+            for (QueueView queue : available) {
+                session.inspect(queue, stats -> counts.add(stats.ready()), _ -> counts.add(0L));
             }
+            session.flush();
+            while (counts.size() < available.size()) {
+                loop.take().run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("Interrupted while counting messages");
         }
-    }
-
-    private static boolean hasNoMessageCounts(MessagingTotals.Totals now) {
-        return now.queues() > 0 && now.ready() == 0;
+        return counts.stream().mapToLong(Long::longValue).sum();
     }
 
     /// @throws IOException with a user-facing message if a node could not start on the directory
@@ -93,7 +94,11 @@ public final class RestoreVerifier {
             listed.join();
             List<RegistryView> views =
                     registry.namespaces().stream().map(registry::directory).toList();
-            MessagingTotals.Totals messaging = services.get(MessagingTotals.class).compute();
+            Messaging messaging = services.get(Messaging.class);
+            List<QueueView> queues =
+                    messaging.topology().view().vhosts().stream()
+                            .flatMap(vhost -> vhost.queues().stream())
+                            .toList();
             GlobalTransactionCoordinator transactions =
                     services.get(GlobalTransactionCoordinator.class);
             return new Contents(
@@ -103,8 +108,8 @@ public final class RestoreVerifier {
                             .flatMap(view -> view.statusCounts().values().stream())
                             .mapToInt(Integer::intValue)
                             .sum(),
-                    messaging.queues(),
-                    messaging.ready(),
+                    queues.size(),
+                    countMessages(messaging, queues),
                     services.get(AccessControl.class).users().size(),
                     services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
