@@ -8,6 +8,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.net.URI;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,7 @@ final class NacosWireSession implements AutoCloseable {
     }
 
     /// @param line a gRPC request's type and JSON, or a line for [NacosScriptClient#send] with an
-    ///     optional header after ` | `
+    ///     optional headers, each after ` | `
     JsonNode send(String line) throws Exception {
         // Keeps the connection from being closed as idle.
         grpc.call("HealthCheckRequest", "{}");
@@ -57,9 +58,13 @@ final class NacosWireSession implements AutoCloseable {
     }
 
     private JsonNode sendHttp(String line) {
-        String[] parts = line.split(" \\| ", 2);
-        NacosScriptClient.Reply reply =
-                http.send(parts[0], parts.length == 1 ? new String[0] : parts[1].split(" ", 2));
+        String[] parts = line.split(" \\| ");
+        String[] requestHeaders =
+                Arrays.stream(parts)
+                        .skip(1)
+                        .flatMap(header -> Arrays.stream(header.split(" ", 2)))
+                        .toArray(String[]::new);
+        NacosScriptClient.Reply reply = http.send(parts[0], requestHeaders);
         ObjectNode response = JsonMapper.shared().createObjectNode().put("status", reply.status());
         ObjectNode headers = response.putObject("headers");
         reply.headers()

@@ -116,7 +116,8 @@ final class NacosHttpRouter implements Handler<HttpServerRequest> {
             this.request = request;
             this.route = route;
             this.contentType = Objects.requireNonNullElse(request.getHeader("Content-Type"), "");
-            this.parameters = new FormDecoder(contentType);
+            this.parameters =
+                    new FormDecoder(contentType, request.headers().contains("Client-Version"));
         }
 
         void start() {

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,17 @@ public final class FormDecoder {
     private static final Pattern BOUNDARY = Pattern.compile("(?i)boundary=\"?([^\";]{1,200})");
     private static final Pattern PART_NAME = Pattern.compile("(?i);\\s?name=\"?([^\";\\r]*)");
 
+    /// HTTP libraries label forms as ISO 8859-1 by default, and real text in it is not valid UTF-8.
+    private static final Pattern OTHER_CHARSET =
+            Pattern.compile("(?i)charset=\"?+(?!utf-?8|iso-8859-1)");
+
     private static final Set<String> LISTS = Set.of("ids", "types", "config_tags", "configTags");
 
     private static final NacosFields.Malformed WRONG_ESCAPE =
             new NacosFields.Malformed("it has an invalid % escape; URL-encode it");
     private static final NacosFields.Malformed WRONG_CHARSET =
             new NacosFields.Malformed(
-                    "it is not valid UTF-8; convert it, or name its charset in a parameter, such as encoding=GBK");
+                    "it is not valid UTF-8, or Content-Type has another charset; name its charset in a parameter, such as encoding=GBK or encoding=UTF-8");
 
     /// @param value `null` if it has an invalid escape
     private record Parameter(String name, @Nullable ByteBuffer value) {
@@ -52,10 +57,15 @@ public final class FormDecoder {
     }
 
     private final String contentType;
+    private final Charset defaultCharset;
     private Map<String, Object> parameters = new HashMap<>();
 
-    public FormDecoder(String contentType) {
+    /// @param isSdk whether the request is from a Nacos client. Early ones for Go and Node.js label UTF-8 as
+    ///     GBK, so Nacos ignores that label. From another caller it may be true or copied from them, so only ASCII is certain
+    public FormDecoder(String contentType, boolean isSdk) {
         this.contentType = contentType;
+        this.defaultCharset =
+                !isSdk && OTHER_CHARSET.matcher(contentType).find() ? US_ASCII : UTF_8;
     }
 
     /// Returns `null` if the parameter is absent or malformed.
@@ -104,7 +114,6 @@ public final class FormDecoder {
         return next instanceof String item ? first + "," + item : next;
     }
 
-    /// As in Nacos, the charset of `Content-Type` does not count: early Go clients label UTF-8 as GBK.
     private Charset declaredCharset(List<Parameter> found) {
         String name =
                 found.stream()
@@ -112,7 +121,7 @@ public final class FormDecoder {
                         .map(parameter -> parameter.decode(UTF_8).toString())
                         .findFirst()
                         .orElse(find("encoding"));
-        return name == null ? UTF_8 : Charset.forName(name, UTF_8);
+        return name == null ? defaultCharset : Charset.forName(name, defaultCharset);
     }
 
     /// Adds the parts of a multipart form, and returns the part `file`; empty if there is none.

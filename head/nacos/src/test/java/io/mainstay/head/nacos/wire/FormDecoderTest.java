@@ -13,16 +13,25 @@ class FormDecoderTest {
     @ParameterizedTest
     @CsvSource({"状态, GBK, &encoding=GBK", "中文, GBK, &encoding=GBK", "中文, UTF-8, ''"})
     void formKeepsItsText(String text, Charset actual, String parameter) {
-        assertThat(content("content=" + text + parameter, actual)).isEqualTo(text);
+        assertThat(content("content=" + text + parameter, actual, true)).isEqualTo(text);
     }
 
     @Test
     void invalidBytesAreNotReplaced() {
-        assertThat(content("content=中文", Charset.forName("GBK"))).isNull();
+        assertThat(content("content=中文", Charset.forName("GBK"), true)).isNull();
     }
 
-    private static String content(String form, Charset actual) {
-        FormDecoder decoder = new FormDecoder("application/x-www-form-urlencoded; charset=GBK");
+    @Test
+    void anotherCallerMustConfirmTheCharsetOfItsContentType() {
+        Charset gbk = Charset.forName("GBK");
+        assertThat(content("content=状态", gbk, false)).isNull();
+        assertThat(content("content=状态&encoding=GBK", gbk, false)).isEqualTo("状态");
+        assertThat(content("content=ascii", gbk, false)).isEqualTo("ascii");
+    }
+
+    private static String content(String form, Charset actual, boolean isSdk) {
+        FormDecoder decoder =
+                new FormDecoder("application/x-www-form-urlencoded; charset=GBK", isSdk);
         decoder.decode(form.getBytes(actual));
         return decoder.find("content");
     }

@@ -53,14 +53,14 @@ class NacosWireFuzzTest {
     void forms() throws InterruptedException {
         Fuzzer.ofText("dataId=a+b&content=%E8%AE%A2&&empty&encoding=GBK")
                 .rejectingWith(NacosException.class)
-                .run(5_000, input -> new FormDecoder("").decode(input));
+                .run(5_000, input -> new FormDecoder("", false).decode(input));
         String part = "--b\r\nContent-Disposition: form-data; name=\"%s\"\r\n\r\nvalue\r\n";
         Fuzzer.ofText(part.formatted("policy") + part.formatted("file") + "--b--\r\n")
                 .rejectingWith(NacosException.class)
                 .run(
                         5_000,
                         input ->
-                                new FormDecoder("multipart/form-data; boundary=b")
+                                new FormDecoder("multipart/form-data; boundary=b", false)
                                         .decodeMultipart(input));
     }
 }
