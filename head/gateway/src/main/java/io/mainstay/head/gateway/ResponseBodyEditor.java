@@ -66,7 +66,7 @@ final class ResponseBodyEditor {
             bytes = change.transform(call, response.fields(), bytes);
             if (bytes == null) {
                 throw new UnreadableBodyException(
-                        "sent a body that does not match its Content-Type");
+                        "sent a body that does not match its Content-Type: invalid JSON, or text in another charset");
             }
         }
         return bytes;
