@@ -121,6 +121,9 @@ public final class FaultMix {
     /// Mean time between two periods in which a node has no room for the entries of its leaders.
     int fullDiskMs;
 
+    /// The size of each node's disk.
+    public long diskBytes = 64L << 20;
+
     private FaultMix() {}
 
     /// Returns a mix with all faults.

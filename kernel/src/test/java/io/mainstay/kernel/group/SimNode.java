@@ -50,7 +50,7 @@ import java.util.random.RandomGenerator;
 public final class SimNode {
 
     final int id;
-    final SimDisk disk = new SimDisk(64L << 20);
+    final SimDisk disk;
     final SimScheduler.NodeClock clock;
     final SimClusterTime time;
 
@@ -97,6 +97,7 @@ public final class SimNode {
     SimNode(int id, KernelSimulation simulation, RandomGenerator random) {
         this.id = id;
         this.simulation = simulation;
+        this.disk = new SimDisk(simulation.mix.diskBytes);
         this.segments = new SimSegments(disk, simulation);
         this.leadership = new LeadershipChecker(this, simulation.groupCount);
         this.scheduler = simulation.scheduler;

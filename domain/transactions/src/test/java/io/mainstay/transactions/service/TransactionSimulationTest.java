@@ -23,8 +23,14 @@ class TransactionSimulationTest {
 
     private static final int SEEDS_FOR_A_BUG = 30;
 
+    /// Each of the workload's tiny archive blocks takes a whole slot on disk, and a replica that
+    /// installs a snapshot holds two archives.
+    private static final long DISK_BYTES = 256L << 20;
+
     private static FaultMix faults() {
-        return FaultMix.withGoodClocks(6_000, 12);
+        FaultMix mix = FaultMix.withGoodClocks(6_000, 12);
+        mix.diskBytes = DISK_BYTES;
+        return mix;
     }
 
     @Test
