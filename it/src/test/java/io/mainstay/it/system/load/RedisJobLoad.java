@@ -11,13 +11,15 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Pushes jobs to a Redis list, from which a worker takes them with `BRPOP`.
 ///
-/// Redis has no acks, so each connection that breaks during a pop may take one job with it.
+/// Redis has no acks, so each connection that breaks during a pop may take one job with it. If
+/// the job was not sent yet, it returns to the list, and the worker may have taken later ones by then.
 final class RedisJobLoad extends LoopingLoad {
 
     private static final String LIST = "redis-jobs";
@@ -27,13 +29,22 @@ final class RedisJobLoad extends LoopingLoad {
     private final DeliveryHistory history;
     private final AtomicInteger brokenPops = new AtomicInteger();
     private final AtomicInteger failedPops = new AtomicInteger();
+    private final List<Violation> lateJobs = new ArrayList<>();
     private volatile int lastPushed;
 
     RedisJobLoad(LoadContext context) {
         super(context);
-        history = new DeliveryHistory(LIST, List.of(LIST), context::report);
+        history = new DeliveryHistory(LIST, List.of(LIST), this::onViolation);
         repeat("pushes", RedisJobLoad::connect, this::push);
         consume("pops", RedisJobLoad::connect, this::pop);
+    }
+
+    private void onViolation(Violation violation) {
+        if (violation.anomaly() == Anomaly.ORDER) {
+            lateJobs.add(violation);
+        } else {
+            context.report(violation);
+        }
     }
 
     private static Jedis connect(NodeProcess node) {
@@ -82,5 +93,8 @@ final class RedisJobLoad extends LoopingLoad {
         }
         history.checkAtMostOnce(LIST);
         history.checkOrder(LIST);
+        if (missing.size() + lateJobs.size() > brokenPops.get() + failedPops.get()) {
+            lateJobs.forEach(context::report);
+        }
     }
 }
