@@ -11,6 +11,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -19,6 +23,9 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,8 +63,25 @@ class FetchSessionsTest {
     private int session;
 
     @BeforeAll
-    static void start() {
+    static void start() throws Exception {
         node = EmbeddedNode.start(directory);
+        try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
+            // ACLs must not rule out sessions.
+            admin.createAcls(
+                            List.of(
+                                    new AclBinding(
+                                            new ResourcePattern(
+                                                    ResourceType.TOPIC,
+                                                    "other",
+                                                    PatternType.LITERAL),
+                                            new AccessControlEntry(
+                                                    "User:ann",
+                                                    "*",
+                                                    AclOperation.READ,
+                                                    AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
         producer = KafkaClientsTest.producer(node);
     }
 

@@ -193,6 +193,53 @@ class KafkaAclsTest {
         }
     }
 
+    /// An idle consumer's requests name no partition.
+    @Test
+    void aFetchSessionReadsOnlyWhileItsUserMay() throws Exception {
+        AclBinding others = allow(ResourceType.TOPIC, "ledger", "shop", AclOperation.READ);
+        AclBinding describe = allow(ResourceType.TOPIC, "ledger", "bank", AclOperation.DESCRIBE);
+        AclBinding read = allow(ResourceType.TOPIC, "ledger", "bank", AclOperation.READ);
+        try (Admin root = Admin.create(as("root"));
+                KafkaProducer<String, String> producer = producer("root");
+                KafkaConsumer<String, String> consumer =
+                        new KafkaConsumer<>(
+                                as("bank"), new StringDeserializer(), new StringDeserializer())) {
+            Runnable awaitRecord =
+                    () ->
+                            Conditions.await(
+                                    "a record",
+                                    Duration.ofMinutes(2),
+                                    () -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
+            root.createAcls(List.of(others, describe, read)).all().get();
+            try {
+                send(producer, "ledger");
+                consumer.assign(List.of(new TopicPartition("ledger", 0)));
+                awaitRecord.run();
+                root.deleteAcls(List.of(read.toFilter())).all().get();
+                awaitDenial(consumer);
+
+                send(producer, "ledger");
+                awaitDenial(consumer);
+                awaitDenial(consumer);
+                assertThat(consumer.position(new TopicPartition("ledger", 0))).isEqualTo(1);
+
+                root.createAcls(List.of(read)).all().get();
+                awaitRecord.run();
+            } finally {
+                root.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+            }
+        }
+    }
+
+    private static void awaitDenial(KafkaConsumer<String, String> consumer) {
+        Conditions.await(
+                "the rejection",
+                Duration.ofMinutes(2),
+                () ->
+                        catchThrowable(() -> consumer.poll(Duration.ofMillis(200)))
+                                instanceof TopicAuthorizationException);
+    }
+
     @Test
     void aShareSessionEndsWithItsReadPermission() throws Exception {
         Map<String, Object> member = as("bank");

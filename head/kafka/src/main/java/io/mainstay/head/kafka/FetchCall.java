@@ -3,7 +3,6 @@ package io.mainstay.head.kafka;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.TopicStore;
 
 import org.apache.kafka.common.message.FetchRequestData;
@@ -16,21 +15,17 @@ record FetchCall(
         TopicResolver topics,
         ResponseMemory responseMemory,
         MemoryPool sessionMemory,
-        AclStore acls,
         Clock clock) {
 
-    void fetch(KafkaCall call) {
+    void fetch(KafkaCall call, KafkaPermissions permissions) {
         FetchRequestData request = call.data(FetchRequestData.class);
         KafkaClientState caller = call.caller();
         FetchSession session = caller.fetchSession();
-        // ACLs are checked only for the partitions that a request names, so ACLs rule out sessions.
-        boolean sessionsAllowed = acls.current().isEmpty();
         if (request.sessionEpoch() <= FetchSession.INITIAL_EPOCH) {
             caller.fetchSession(null);
             MemoryAccount memory = new MemoryAccount(sessionMemory);
             boolean opensSession =
                     request.sessionEpoch() == FetchSession.INITIAL_EPOCH
-                            && sessionsAllowed
                             && memory.tryAdd(FetchSession.heapBytes(request));
             session =
                     new FetchSession(
@@ -38,7 +33,7 @@ record FetchCall(
                             clock.nanoTime(),
                             memory);
             caller.fetchSession(opensSession ? session : null);
-        } else if (session == null || session.id() != request.sessionId() || !sessionsAllowed) {
+        } else if (session == null || session.id() != request.sessionId()) {
             rejectSession(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
             return;
         } else if (!session.acceptEpoch(request.sessionEpoch())) {
@@ -52,7 +47,7 @@ record FetchCall(
             rejectSession(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
             return;
         }
-        new FetchOperation(this, call, request, session).start();
+        new FetchOperation(this, call, permissions, request, session).start();
     }
 
     /// Responds with a session error, after which the client sends a full request.

@@ -2,6 +2,7 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.kafka.FetchSession.CachedPartition;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -56,6 +58,7 @@ final class FetchOperation {
 
     private final FetchCall calls;
     private final KafkaCall call;
+    private final KafkaPermissions permissions;
     private final RemoteFetcher remote;
     private final FetchRequestData request;
     private final FetchSession session;
@@ -64,6 +67,10 @@ final class FetchOperation {
     private final boolean fullResponse;
 
     private final Map<CachedPartition, PartitionResult> results = new LinkedHashMap<>();
+
+    /// By topic name, so that a request logs each denial once.
+    private final Map<String, Boolean> readable = new HashMap<>();
+
     private Iterator<CachedPartition> due = Collections.emptyIterator();
     private boolean failed;
     private boolean finished;
@@ -92,9 +99,14 @@ final class FetchOperation {
     }
 
     FetchOperation(
-            FetchCall calls, KafkaCall call, FetchRequestData request, FetchSession session) {
+            FetchCall calls,
+            KafkaCall call,
+            KafkaPermissions permissions,
+            FetchRequestData request,
+            FetchSession session) {
         this.calls = calls;
         this.call = call;
+        this.permissions = permissions;
         this.remote = call.caller().remoteFetcher(calls.responseMemory(), call.loop());
         this.request = request;
         this.session = session;
@@ -134,8 +146,13 @@ final class FetchOperation {
     private void readNext() {
         while (due.hasNext()) {
             CachedPartition partition = due.next();
+            TopicView topic = topic(partition);
+            if (!mayRead(topic == null ? partition.topic() : topic.name())) {
+                deny(partition);
+                continue;
+            }
             PendingRead read = new PendingRead();
-            read(partition, read);
+            read(topic, partition, read);
             ReadOutcome outcome =
                     read.outcomeOrRegister(
                             () -> call.loop().execute(() -> onAsyncRead(partition, read)));
@@ -145,6 +162,24 @@ final class FetchOperation {
             onReadOutcome(partition, read);
         }
         onAllRead();
+    }
+
+    /// Checked at each read, because the requests of a session do not repeat its partitions.
+    ///
+    /// @param topic empty for an unknown id
+    private boolean mayRead(String topic) {
+        return topic.isEmpty()
+                || readable.computeIfAbsent(
+                        topic, _ -> permissions.authorize(KafkaAcl.READ, KafkaAcl.TOPIC, topic));
+    }
+
+    /// Unlike other errors it does not end the wait, or a consumer that also reads other topics would spin.
+    private void deny(CachedPartition partition) {
+        PartitionData data =
+                FetchResponse.partitionResponse(
+                                partition.request().partition(), Errors.TOPIC_AUTHORIZATION_FAILED)
+                        .setRecords(MemoryRecords.EMPTY);
+        results.put(partition, new PartitionResult(data, null));
     }
 
     private void onAsyncRead(CachedPartition partition, PendingRead read) {
@@ -193,8 +228,7 @@ final class FetchOperation {
                         partition.topicId());
     }
 
-    private void read(CachedPartition partition, PendingRead to) {
-        TopicView topic = topic(partition);
+    private void read(@Nullable TopicView topic, CachedPartition partition, PendingRead to) {
         if (topic == null || !topic.hasPartition(partition.request().partition())) {
             to.accept(new NoPartition());
             return;

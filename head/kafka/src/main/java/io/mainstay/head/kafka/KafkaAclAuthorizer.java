@@ -1,7 +1,6 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
@@ -11,15 +10,11 @@ import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicStore;
 
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -32,7 +27,6 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -70,9 +64,9 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         Requester requester = new Requester(permissions, call);
         switch (call.request().data()) {
             case ProduceRequestData request -> authorizeProduce(requester, request, next);
-            case FetchRequestData request -> authorizeFetch(requester, request, next);
             // Their handlers check each topic.
-            case MetadataRequestData _, DescribeTopicPartitionsRequestData _ -> next.accept(call);
+            case FetchRequestData _, MetadataRequestData _, DescribeTopicPartitionsRequestData _ ->
+                    next.accept(call);
             default -> {
                 ApiException denial = findDenial(requester);
                 if (denial == null) {
@@ -102,26 +96,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     }
 
     /// A request with its sender's permissions.
-    private record Requester(KafkaPermissions permissions, KafkaCall call) {
-
-        /// Checks the ACLs, and writes a denial to the audit log.
-        boolean authorize(byte operation, byte resource, String name) {
-            if (permissions.allows(operation, resource, name)) {
-                return true;
-            }
-            String type =
-                    switch (resource) {
-                        case KafkaAcl.GROUP -> "consumer group";
-                        case KafkaAcl.TRANSACTIONAL_ID -> "transactional id";
-                        default -> "topic";
-                    };
-            AuditLog.denied(
-                    permissions.user().name(),
-                    "%s on %s '%s'".formatted(AclOperation.fromCode(operation), type, name),
-                    "not allowed by the ACLs");
-            return false;
-        }
-    }
+    private record Requester(KafkaPermissions permissions, KafkaCall call) {}
 
     /// Returns a copy of the call that applies `filter` to its response.
     static KafkaCall withResponseFilter(
@@ -142,7 +117,9 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             return Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
         }
         for (AclRequirements.Requirement need : needs) {
-            if (!requester.authorize(need.operation(), need.resource(), need.name())) {
+            if (!requester
+                    .permissions()
+                    .authorize(need.operation(), need.resource(), need.name())) {
                 return switch (need.resource()) {
                     case KafkaAcl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
                     case KafkaAcl.TRANSACTIONAL_ID ->
@@ -200,15 +177,17 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             Requester requester, ProduceRequestData request, Consumer<KafkaCall> next) {
         String transactionalId = request.transactionalId();
         if (transactionalId != null
-                && !requester.authorize(
-                        KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
+                && !requester
+                        .permissions()
+                        .authorize(KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
             requester.call().reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
             return;
         }
         List<TopicProduceResponse> denied = new ArrayList<>();
         for (TopicProduceData topic : List.copyOf(request.topicData())) {
             String name = AclRequirements.topicName(logs.topics(), topic.name(), topic.topicId());
-            if (name != null && !requester.authorize(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
+            if (name != null
+                    && !requester.permissions().authorize(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
                 request.topicData().remove(topic);
                 denied.add(deniedResponse(topic));
             }
@@ -224,48 +203,6 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
                                     }
                                     return message;
                                 }));
-    }
-
-    /// A consumer reports the error of a partition, but repeats a fetch that fails as a whole forever.
-    private void authorizeFetch(
-            Requester requester, FetchRequestData request, Consumer<KafkaCall> next) {
-        List<FetchTopic> allowed = new ArrayList<>();
-        List<FetchableTopicResponse> denied = new ArrayList<>();
-        for (FetchTopic topic : request.topics()) {
-            String name = AclRequirements.topicName(logs.topics(), topic.topic(), topic.topicId());
-            if (name == null || requester.authorize(KafkaAcl.READ, KafkaAcl.TOPIC, name)) {
-                allowed.add(topic);
-            } else {
-                denied.add(deniedResponse(topic));
-            }
-        }
-        request.setTopics(allowed);
-        next.accept(
-                denied.isEmpty()
-                        ? requester.call()
-                        : withResponseFilter(
-                                requester.call(),
-                                message -> {
-                                    if (message instanceof FetchResponseData response
-                                            && response.errorCode() == 0) {
-                                        response.responses().addAll(denied);
-                                    }
-                                    return message;
-                                }));
-    }
-
-    private static FetchableTopicResponse deniedResponse(FetchTopic topic) {
-        return new FetchableTopicResponse()
-                .setTopic(topic.topic())
-                .setTopicId(topic.topicId())
-                .setPartitions(
-                        topic.partitions().stream()
-                                .map(
-                                        each ->
-                                                FetchResponse.partitionResponse(
-                                                        each.partition(),
-                                                        Errors.TOPIC_AUTHORIZATION_FAILED))
-                                .toList());
     }
 
     private static TopicProduceResponse deniedResponse(TopicProduceData topic) {

@@ -120,14 +120,13 @@ final class KafkaHandlerRegistry {
         permissionAwareHandlers.put(ApiKeys.DESCRIBE_CLUSTER, cluster::describe);
         handlers.put(ApiKeys.DESCRIBE_QUORUM, cluster::describeQuorum);
         handlers.put(ApiKeys.PRODUCE, new ProduceCall(logs, topics)::produce);
-        handlers.put(
+        permissionAwareHandlers.put(
                 ApiKeys.FETCH,
                 new FetchCall(
                                 logs,
                                 topics,
                                 responseMemory,
                                 platform.memory().pool(PoolKind.KAFKA_SESSIONS),
-                                acls,
                                 platform.clock())
                         ::fetch);
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsCall(logs)::list);

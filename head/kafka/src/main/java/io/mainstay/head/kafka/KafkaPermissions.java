@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.topics.api.AclSet;
@@ -51,6 +52,24 @@ record KafkaPermissions(Principal user, AclSet acls, String host) {
     boolean allows(byte operation, byte resource, String name) {
         return isExemptFromAcls()
                 || acls.isAllowed("User:" + user.name(), host, operation, resource, name);
+    }
+
+    /// Checks the ACLs, and writes a denial to the audit log.
+    boolean authorize(byte operation, byte resource, String name) {
+        if (allows(operation, resource, name)) {
+            return true;
+        }
+        String type =
+                switch (resource) {
+                    case KafkaAcl.GROUP -> "consumer group";
+                    case KafkaAcl.TRANSACTIONAL_ID -> "transactional id";
+                    default -> "topic";
+                };
+        AuditLog.denied(
+                user.name(),
+                "%s on %s '%s'".formatted(AclOperation.fromCode(operation), type, name),
+                "not allowed by the ACLs");
+        return false;
     }
 
     boolean mayDescribeTopic(String topic) {
