@@ -33,7 +33,9 @@ final class DeliveryOwnership {
                 DeliveryOwner currentOwner = unacked.ownerOf(sequence);
                 if (currentOwner == null && takeReady.test(sequence)) {
                     unacked.add(sequence, owner);
-                } else if (currentOwner != null && currentOwner == previousOwner) {
+                } else if (currentOwner != null
+                        && (currentOwner == previousOwner || currentOwner.outbox.isClosed())) {
+                    // A closed session would requeue it only after the recovery.
                     unacked.transfer(sequence, owner);
                 } else {
                     owner.onDeliveryLost(sequence);

@@ -90,6 +90,24 @@ class RetriedCommitTest {
         assertReadyAndUnacked(1, 0);
     }
 
+    /// A new leader restores deliveries before it closes sessions.
+    @Test
+    void messageIsRestoredFromAnEvictedSessionThatIsNotClosedYet() {
+        long sequence = fetch(session);
+        LocalQueueSession next =
+                LocalQueueSession.resumable(group.ingress(1), group.dispatcher, Runnable::run);
+        group.dispatcher.submit(
+                () -> {
+                    next.restoreUnacked(group.queue, new long[] {sequence, sequence}, null);
+                    session.abandon(true);
+                });
+        group.advanceMs(100);
+        assertReadyAndUnacked(0, 1);
+
+        commitAck(next, sequence, null).accept(new ProposalOutcome.Applied(3, List.of()));
+        assertReadyAndUnacked(0, 0);
+    }
+
     @Test
     void overloadFailsTheCommitOfASessionThatCannotResume() {
         LocalQueueSession local =
