@@ -45,7 +45,9 @@ class KeyspaceSimulationTest {
         assertThat(failureWith(Bug.WRITES_TWICE)).contains("applied twice");
         assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");
         assertThat(failureWith(Bug.IGNORES_NX)).contains("two lock holders");
-        assertThat(failureWith(Bug.NO_WAKE_UPS)).contains("blocked clients");
+        // Entries that went to a consumer which is never woken count as lost.
+        assertThat(failureWith(Bug.NO_WAKE_UPS))
+                .containsAnyOf("blocked clients", "lost stream entries");
     }
 
     /// No node dies, so no task may be lost.
