@@ -187,6 +187,18 @@ class RedisOneServerTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void plannedStopWithdrawsTheBlockedPopsOfItsClients() throws IOException {
+        block(3, "BRPOP jobs 0");
+
+        assertThat(cluster.node(3).terminate()).isTrue();
+
+        assertThat(connect(1).call("LPUSH jobs a", "RPOP jobs")).isEqualTo(":1 | a");
+        cluster.node(3).restart();
+        cluster.awaitBalanced();
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void masterChangesOnlyWhenItFailsAndItsClientsTakeNoJobs() throws IOException {
         int master = masters(0).getFirst();

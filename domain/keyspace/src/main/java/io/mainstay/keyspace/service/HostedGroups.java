@@ -105,11 +105,11 @@ final class HostedGroups {
         byId.values().forEach(node -> node.setStaying(false));
     }
 
-    /// Releases the tickets that retired sessions have left, and returns whether any remain.
+    /// Releases the tickets that closed and retired sessions have left, and returns whether any remain.
     boolean releaseTickets() {
         boolean hasTickets = false;
         for (KeyspaceNode node : byId.values()) {
-            if (!node.isHome() && !node.view().clients().tickets().ofRun(node.run.id()).isEmpty()) {
+            if (!node.view().clients().tickets().ofRun(node.run.id()).isEmpty()) {
                 node.tickets.tick(node.replica());
                 hasTickets = true;
             }
