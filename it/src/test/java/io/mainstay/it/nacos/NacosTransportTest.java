@@ -35,6 +35,10 @@ class NacosTransportTest {
     void earlyRequestWaitsPushIsRetriedAndStopResets() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home, "nacos.port=0");
                 var client = new NacosWireClient(node.nacosAddress(), "")) {
+            // Without a server check, it comes from a client that has lost its socket.
+            assertThat(client.call("HealthCheckRequest", "{}").path("errorCode").asInt())
+                    .isEqualTo(301);
+            client.call("ServerCheckRequest", "{}");
             Callable<JsonNode> early = client.start("ConfigBatchListenRequest", LISTEN);
             client.call("ServerCheckRequest", "{}");
             client.setUp();

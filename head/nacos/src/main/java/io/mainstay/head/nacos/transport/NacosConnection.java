@@ -76,6 +76,7 @@ public final class NacosConnection {
     private @Nullable PushStream stream;
     private @Nullable BooleanSupplier isObsolete;
     private int silentTicks;
+    private boolean isChecked;
     private boolean isSetUp;
     private volatile boolean isClosed;
 
@@ -215,10 +216,20 @@ public final class NacosConnection {
         execute(firstCall::closeConnection);
     }
 
-    /// Runs a task after the setup, or when the connection has closed. Older clients do not wait for the setup's
-    /// ack, so a request can overtake it.
+    /// Notes the request with which a client begins its setup.
+    void onServerCheck() {
+        isChecked = true;
+    }
+
+    boolean isRegistered() {
+        return isSetUp && !isClosed;
+    }
+
+    /// Runs a task after a setup that has begun, or when the connection has closed. Older clients do not wait
+    /// for the setup's ack, so a request can overtake it. No setup follows when gRPC has silently replaced a
+    /// lost socket, and the client must learn that at once.
     void afterSetup(Runnable task) {
-        if (isSetUp || isClosed) {
+        if (isSetUp || isClosed || (!isChecked && stream == null)) {
             task.run();
         } else {
             awaitingSetup.add(task);

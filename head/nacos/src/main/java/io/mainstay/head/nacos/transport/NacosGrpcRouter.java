@@ -76,7 +76,9 @@ final class NacosGrpcRouter {
             NacosGrpcCall.fail(call, ERROR_RESPONSE, SERVER_UNAVAILABLE, "The node is stopping");
             return;
         }
-        String id = connections.of(call.attributes(), call.account()).id();
+        NacosConnection connection = connections.of(call.attributes(), call.account());
+        connection.onServerCheck();
+        String id = connection.id();
         call.respond(
                 NacosMessage.response(
                                 "ServerCheckResponse",
@@ -91,7 +93,7 @@ final class NacosGrpcRouter {
             UnaryCall call, NacosConnection connection, String type, NacosPayload payload) {
         connection.onActivity();
         NacosRoutes.GrpcRoute route = routes.findGrpc(type);
-        if (!connection.isOpen()) {
+        if (!connection.isRegistered()) {
             NacosGrpcCall.fail(
                     call, ERROR_RESPONSE, UNKNOWN_CONNECTION, "Connection is unregistered.");
         } else if (type.equals("HealthCheckRequest")) {
