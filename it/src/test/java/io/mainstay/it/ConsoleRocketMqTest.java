@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.rocketmq.OrderApplications;
 import io.mainstay.platform.sim.LongTest;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +62,13 @@ class ConsoleRocketMqTest {
             apps.producer().send(order("orders", "order-2"));
             apps.producer().sendMessageInTransaction(order("orders", "order-3"), null);
             List<String> billed = apps.consume("billing", "orders", "paid");
+            // The group is unavailable while its coordinator loads, or one of its topics is
+            // created.
+            String group = node.httpUrl() + "/api/v1/rocketmq/groups/billing";
+            eventually(
+                    () ->
+                            assertThat(TestHttp.get(group).body())
+                                    .contains("\"retries\":1", "\"deadLetters\":1"));
             open("rocketmq/groups/billing/retries");
             capture("retries", "order-2");
             browser.click("Dead letters");
