@@ -64,7 +64,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "Data groups have no quorum: some queues, partitions or transactions are unavailable"
+          summary: "Raft groups have no quorum: 'mainstay status' names the features that are unavailable"
           description: "Start the nodes that are down. 'mainstay cluster status --groups' shows the nodes of each group."
       - alert: MainstayDataLost
         expr: max by (code) (mainstay_problem{code="data-lost"}) == 1
@@ -78,7 +78,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "A node is low on disk or memory, or much slower than the others, and leads no raft group"
+          summary: "A node is low on disk or memory, partitioned, or much slower than the others, and leads no raft group"
           description: "'mainstay cluster status' shows the node and the reason. The other nodes are handling its load."
       - alert: MainstayOutgoingCallsPaused
         expr: mainstay_problem{code="outgoing-calls-paused"} == 1

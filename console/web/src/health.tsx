@@ -94,6 +94,7 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
 const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
   "disk-low": [t("Largest queues"), linkWithParams({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
   "node-away": [t("All nodes"), link("nodes")],
+  "clients-rejected": [t("All nodes"), link("nodes")],
   "node-impaired": [t("All nodes"), link("nodes")],
   "under-replicated": [t("All nodes"), link("nodes")],
   "groups-offline": [t("All nodes"), link("nodes")],

@@ -79,7 +79,7 @@ public final class StatusCommand extends AdminCommand {
             out().println(CliJson.write(history == null ? overview : history));
             out().flush();
         } else if (!isQuiet()) {
-            printSummary(overview, health);
+            printSummary(overview, health, faultTolerance(client, overview));
             if (history != null) {
                 out().println();
                 StatusHistoryPrinter.print(history, durationMs, out());
@@ -102,14 +102,27 @@ public final class StatusCommand extends AdminCommand {
         return !check && since.isEmpty() && !TerminalInfo.isInteractive();
     }
 
-    private void printSummary(@Nullable Object overview, HealthSummary health) {
+    /// Says how many nodes may be lost now; empty unless a raft group has several voters.
+    private static String faultTolerance(AdminClient client, @Nullable Object overview) {
+        boolean isReplicated =
+                CliJson.list(overview, "groups").stream()
+                        .anyMatch(group -> CliJson.list(group, "voters").size() > 1);
+        return isReplicated
+                ? " "
+                        + TextTable.printableMessage(
+                                CliJson.member(client.get("/cluster"), "verdict"))
+                : "";
+    }
+
+    private void printSummary(@Nullable Object overview, HealthSummary health, String tolerance) {
         PrintWriter out = out();
         out.println(
-                "%s is %s, up %s."
+                "%s is %s, up %s.%s"
                         .formatted(
                                 TextTable.text(CliJson.member(overview, "node")),
                                 health.displayState(),
-                                QuantityFormatter.millis(number(overview, "uptimeMs"))));
+                                QuantityFormatter.millis(number(overview, "uptimeMs")),
+                                tolerance));
         for (HealthSummary.Problem problem : health.problems()) {
             out.println();
             out.println("  " + problem.problem() + ".");

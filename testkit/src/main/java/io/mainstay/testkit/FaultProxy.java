@@ -133,6 +133,12 @@ public final class FaultProxy implements AutoCloseable {
         gate.bytesPerSecond(bytes);
     }
 
+    /// Delays each read in both directions, and a share of them by a retransmission too, which is
+    /// how a program sees packet loss over TCP.
+    public void degrade(int delayMs, double lossShare) {
+        gate.degrade(delayMs, lossShare);
+    }
+
     @Override
     public void close() {
         synchronized (this) {

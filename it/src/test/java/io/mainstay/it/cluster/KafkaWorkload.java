@@ -62,6 +62,8 @@ public final class KafkaWorkload extends Workload {
     private Map<String, Object> config(Map<String, Object> more) {
         Map<String, Object> config = new HashMap<>(more);
         config.put("bootstrap.servers", servers);
+        // As in clients before 4.0, which use only the brokers that the last response has listed.
+        config.put("metadata.recovery.strategy", "none");
         return config;
     }
 

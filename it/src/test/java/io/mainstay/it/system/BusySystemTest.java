@@ -29,11 +29,7 @@ class BusySystemTest {
                                 LoadCatalog.ROCKETMQ_4,
                                 LoadCatalog.ROCKETMQ_5,
                                 LoadCatalog.REDIS),
-                        EnumSet.complementOf(
-                                EnumSet.of(
-                                        SystemFault.FULL_DISK,
-                                        SystemFault.CLOCK_STEPS,
-                                        SystemFault.OVERLOAD)))
+                        EnumSet.range(SystemFault.KILL, SystemFault.LONG_ISOLATION))
                 .run(directory, Path.of("target", "faults-busy.html"));
     }
 }

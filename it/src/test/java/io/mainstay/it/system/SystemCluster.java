@@ -3,6 +3,7 @@ package io.mainstay.it.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.FakeClock;
+import io.mainstay.it.cluster.SlowDisk;
 import io.mainstay.it.cluster.SmallDisk;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.system.load.ExtraPorts;
@@ -14,7 +15,6 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.ProxiedNetwork;
 import io.mainstay.testkit.network.TestHost;
-import io.mainstay.testkit.network.TestNetwork;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,11 +40,14 @@ final class SystemCluster implements AutoCloseable {
                             Stream.of("threads.data-shards=1", "threads.peer-links=1"))
                     .toArray(String[]::new);
 
-    final TestNetwork network;
+    final ProxiedNetwork network;
     final SmallDisk disk;
 
     /// The index of the node on [#disk].
     final int diskNode;
+
+    /// The fsyncs of [#diskNode].
+    final SlowDisk slowDisk;
 
     final LoadContext context;
     private final TestCluster<NodeProcess> cluster;
@@ -53,7 +56,9 @@ final class SystemCluster implements AutoCloseable {
     final FakeClock clock;
 
     /// @param stepsClock whether [#clock] takes effect, which slows its node
-    SystemCluster(Path directory, int diskNode, boolean stepsClock) throws Exception {
+    /// @param slowsDisk whether [#slowDisk] takes effect
+    SystemCluster(Path directory, int diskNode, boolean stepsClock, boolean slowsDisk)
+            throws Exception {
         clock = new FakeClock(directory.resolve("clock"));
         this.diskNode = diskNode;
         network = new ProxiedNetwork(SIZE, directory);
@@ -69,6 +74,10 @@ final class SystemCluster implements AutoCloseable {
                             host.flags(),
                             host.address(),
                             host.peerAddress()));
+        }
+        slowDisk = new SlowDisk(directory.resolve("slow-disk"));
+        if (slowsDisk) {
+            hosts.set(diskNode, slowDisk.attachTo(hosts.get(diskNode)));
         }
         hosts.replaceAll(SystemCluster::withHeap);
         List<ExtraPorts> ports = Stream.generate(ExtraPorts::reserve).limit(SIZE).toList();

@@ -4,6 +4,7 @@ import io.mainstay.it.cluster.ClusterFault;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 
@@ -20,7 +21,13 @@ enum SystemFault {
     LONG_ISOLATION(1, injector -> injector.disconnectOne(ClusterFault.LONG_ALONE)),
     FULL_DISK(1, FaultInjector::exhaustDisk),
     CLOCK_STEPS(1, FaultInjector::stepClock),
-    OVERLOAD(1, FaultInjector::overload);
+    OVERLOAD(1, FaultInjector::overload),
+    LASTING_LINK(1, injector -> new OutageInjector(injector).cutOneLink()),
+    LASTING_ISOLATION(1, injector -> new OutageInjector(injector).block(true, true)),
+    INBOUND_BLOCKED(1, injector -> new OutageInjector(injector).block(true, false)),
+    OUTBOUND_BLOCKED(1, injector -> new OutageInjector(injector).block(false, true)),
+    SLOW_DISK(1, injector -> new OutageInjector(injector).slowDisk()),
+    LOSSY_NETWORK(1, injector -> new OutageInjector(injector).degradeLinks());
 
     private interface Injection {
         void run(FaultInjector injector) throws Exception;
@@ -37,11 +44,19 @@ enum SystemFault {
         this.injection = injection;
     }
 
+    /// Returns the faults that last until every client is served in spite of them.
+    static EnumSet<SystemFault> outages() {
+        return EnumSet.range(LASTING_LINK, LOSSY_NETWORK);
+    }
+
     /// Returns the faults in random order. The occurrences of one fault hit different nodes.
     static List<Planned> planRound(List<SystemFault> faults, int diskNode, Random random) {
         List<Planned> round = new ArrayList<>();
         for (SystemFault fault : faults) {
-            int first = fault == FULL_DISK ? diskNode : random.nextInt(SystemCluster.SIZE);
+            int first =
+                    fault == FULL_DISK || fault == SLOW_DISK
+                            ? diskNode
+                            : random.nextInt(SystemCluster.SIZE);
             for (int i = 0; i < fault.occurrences; i++) {
                 round.add(new Planned(fault, (first + i) % SystemCluster.SIZE));
             }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -61,7 +62,8 @@ final class SystemRun {
                         new SystemCluster(
                                 directory,
                                 random.nextInt(SystemCluster.SIZE),
-                                faults.contains(SystemFault.CLOCK_STEPS));
+                                faults.contains(SystemFault.CLOCK_STEPS),
+                                faults.contains(SystemFault.SLOW_DISK));
                 RunningLoads loads = new RunningLoads(rate)) {
             cluster.awaitRecovery();
             loads.start(cluster.context, entries);
@@ -110,7 +112,7 @@ final class SystemRun {
                 .isEmpty();
         softly.assertThat(cluster.fatalLogLines()).as("the nodes' logs").isEmpty();
         if (entries.size() == LoadCatalog.values().length
-                && faults.size() == SystemFault.values().length) {
+                && faults.containsAll(EnumSet.complementOf(SystemFault.outages()))) {
             softly.assertThat(expected.missingFrom(violations))
                     .as("fixed defects to remove from expected-failures.txt")
                     .isEmpty();

@@ -23,7 +23,7 @@ class SystemTest {
         new SystemRun(
                         LoadRate.NORMAL,
                         EnumSet.allOf(LoadCatalog.class),
-                        EnumSet.allOf(SystemFault.class))
+                        EnumSet.complementOf(SystemFault.outages()))
                 .run(directory, Path.of("target", "faults.html"));
     }
 }

@@ -3,8 +3,11 @@ package io.mainstay.kernel.cluster;
 import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
@@ -41,7 +44,7 @@ import java.util.function.UnaryOperator;
 /// ```
 /// open → join (if configured) → the raft groups are opened with the link → connect → onStarted
 /// ```
-public final class ClusterManager implements AutoCloseable {
+public final class ClusterManager implements ImpairmentFailover.Nodes, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterManager.class);
 
@@ -61,11 +64,13 @@ public final class ClusterManager implements AutoCloseable {
     private final CaManager caManager;
     private final MemoryTree memory;
     private final OwnMemberPublisher ownMember;
+    private final OutageDetector outages;
     private volatile LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<DataGroups> intent =
             () -> {
                 throw new Check.InvariantViolation("no placement is set");
             };
+    private volatile FeatureGate features = FeatureGate.at(FormatLevel.MINIMUM);
     private Supplier<Set<Integer>> dead = Set::of;
     private volatile PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
@@ -95,6 +100,15 @@ public final class ClusterManager implements AutoCloseable {
         this.link = new TcpPeerLink(platform.threads(), threads);
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
         this.caManager = new CaManager(machine, keys, link.calls(), this::commands, this::runAsync);
+        this.outages =
+                new OutageDetector(
+                        new OutageDetector.Topology(
+                                () -> groups().nodeId(),
+                                link::peers,
+                                () -> groups().meta().status().voters(),
+                                link::silentMs),
+                        link.calls(),
+                        platform.clock());
         CaRotation.serve(link.calls(), keys);
         link.joinCalls()
                 .serve(
@@ -281,6 +295,7 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     /// Returns this node's view of the members. Empty if the node has always been standalone.
+    @Override
     public ClusterMembers members() {
         return machine.members();
     }
@@ -291,8 +306,13 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     /// Returns the name of a node for logs and messages.
+    @Override
     public String displayName(int node) {
         return link.displayName(node);
+    }
+
+    public OutageDetector outages() {
+        return outages;
     }
 
     /// Sets the policy that decides which nodes may lead raft groups. Call before [#onStarted].
@@ -301,8 +321,14 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     /// Sets the source of the intended placement. Call before [#onStarted].
-    public synchronized void setPlacementIntent(Supplier<DataGroups> source) {
+    public synchronized void setPlacementIntent(Supplier<DataGroups> source, FeatureGate gate) {
         intent = source;
+        features = gate;
+    }
+
+    /// See [DataGroups#minReplicas].
+    public int minReplicas() {
+        return intent.get().minReplicas(features);
     }
 
     /// Sets the source of the nodes whose votes should move to others. Call before [#onStarted].
@@ -317,13 +343,19 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     /// Whether a node is reachable, as far as this node knows.
+    @Override
     public boolean isReachable(int node) {
         return link.isConnected(node);
     }
 
-    /// Whether another node is reachable and has opened its client ports, so that clients may be
-    /// sent to it. A starting node is reachable long before that.
+    /// Whether clients may be sent to another node: it [has started][#hasStarted], and has no outage.
     public boolean isServing(int node) {
+        return hasStarted(node) && outages.outageOf(node) == NodeOutage.NONE;
+    }
+
+    /// Whether another node is reachable and has opened its client ports. A starting node is
+    /// reachable long before that.
+    public boolean hasStarted(int node) {
         return isReachable(node)
                 && members().byNode().get(node) instanceof ClusterMember member
                 && fitness.hasStarted(member);
@@ -406,7 +438,15 @@ public final class ClusterManager implements AutoCloseable {
                         this::runAsync,
                         seeds == null ? null : seeds.secret()));
         voterReconciler =
-                new VoterReconciler(opened, machine, link, fitness, intent, dead, platform.clock());
+                new VoterReconciler(
+                        opened,
+                        machine,
+                        link,
+                        fitness,
+                        intent,
+                        this::minReplicas,
+                        dead,
+                        platform.clock());
         if (!addressBook.own().isEmpty()) {
             ownMember.publishStart(addressBook.own());
         }

@@ -10,7 +10,9 @@ public enum Impairment {
     /// Its memory alarm is on.
     MEMORY_LOW("memory-low", "low on memory"),
     /// Its processor, disk or network is far slower than those of the other nodes.
-    SLOW("slow", "much slower than the other nodes");
+    SLOW("slow", "much slower than the other nodes"),
+    /// It lacks a link that other nodes have, see [OutageDetector].
+    PARTITIONED("partitioned", "partitioned from some nodes");
 
     private final String code;
     private final String description;

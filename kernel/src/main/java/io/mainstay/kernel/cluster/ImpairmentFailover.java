@@ -36,7 +36,7 @@ public final class ImpairmentFailover {
     private static final int TRANSFER_ATTEMPTS = 3;
 
     private final RaftGroups groups;
-    private final ClusterManager cluster;
+    private final Nodes cluster;
     private final LeaderFitness fitness;
     private final IntFunction<Set<Impairment>> impairments;
     private final Clock clock;
@@ -44,8 +44,17 @@ public final class ImpairmentFailover {
 
     private record Attempt(int count, long at) {}
 
+    /// This node's view of the members.
+    public interface Nodes {
+        ClusterMembers members();
+
+        boolean isReachable(int node);
+
+        String displayName(int node);
+    }
+
     public ImpairmentFailover(
-            RaftGroups groups, ClusterManager cluster, LeaderFitness fitness, Clock clock) {
+            RaftGroups groups, Nodes cluster, LeaderFitness fitness, Clock clock) {
         this.groups = groups;
         this.cluster = cluster;
         this.fitness = fitness;
@@ -130,6 +139,10 @@ public final class ImpairmentFailover {
                         cluster.members().byNode().values(),
                         impairments);
         if (successor < 0) {
+            if (isUnableToCall(group, following)) {
+                attempts.put(group.id(), new Attempt(0, now));
+                groups.resign(group.id(), -1);
+            }
             return;
         }
         int count = last == null ? 1 : last.count() + 1;
@@ -142,6 +155,19 @@ public final class ImpairmentFailover {
                     Impairment.describe(impairments.apply(groups.nodeId())));
         }
         groups.resign(group.id(), count > TRANSFER_ATTEMPTS ? -1 : successor);
+    }
+
+    /// Whether a majority fetches from this leader although it can call none of them. Raft keeps such
+    /// a leader, but it can neither confirm a read nor deliver a message.
+    private boolean isUnableToCall(GroupStatus group, Set<Integer> following) {
+        return impairments.apply(groups.nodeId()).contains(Impairment.PARTITIONED)
+                && group.voters().stream()
+                                .filter(
+                                        voter ->
+                                                following.contains(voter)
+                                                        && !cluster.isReachable(voter))
+                                .count()
+                        > group.voters().size() / 2;
     }
 
     /// Returns the candidate to lead the group, or -1 if none is better off than `self`.
@@ -175,6 +201,9 @@ public final class ImpairmentFailover {
     /// Returns 0 for a healthy node, and a higher value the less fit the node is to lead.
     static int severity(Set<Impairment> impairments) {
         if (impairments.contains(Impairment.DISK_LOW)) {
+            return 3;
+        }
+        if (impairments.contains(Impairment.PARTITIONED)) {
             return 2;
         }
         return impairments.isEmpty() ? 0 : 1;

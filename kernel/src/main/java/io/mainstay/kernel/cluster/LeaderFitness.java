@@ -2,8 +2,8 @@ package io.mainstay.kernel.cluster;
 
 import java.util.Set;
 
-/// Reports whether nodes are fit to lead raft groups: they have started, and are not slow or low on
-/// disk or memory. Thread-safe.
+/// Reports whether nodes are fit to lead raft groups: they have started, and have no
+/// [Impairment]. Thread-safe.
 public interface LeaderFitness {
 
     /// Considers every node fit.

@@ -13,7 +13,11 @@ import java.util.Collection;
 /// Not thread-safe.
 final class SlowNodeDetector {
 
+    /// The delay from which a node should not lead.
     static final long SLOW_MS = 200;
+
+    /// The delay from which the requests of a node's own clients begin to time out.
+    static final long TOO_SLOW_MS = 800;
 
     /// The factor by which most of the other nodes must be faster.
     private static final int FACTOR = 8;
@@ -26,11 +30,16 @@ final class SlowNodeDetector {
 
     private static final int MAX_HOLD = 600;
 
+    private final long thresholdMs;
     private final long[] delays = new long[WINDOW];
     private int next;
     private boolean slow;
     private int hold = FIRST_HOLD;
     private int samplesSinceSlow = 2 * MAX_HOLD;
+
+    SlowNodeDetector(long thresholdMs) {
+        this.thresholdMs = thresholdMs;
+    }
 
     /// Records the delay of the last second.
     ///
@@ -40,7 +49,7 @@ final class SlowNodeDetector {
         next = (next + 1) % WINDOW;
         long own = delayMs();
         long fasterPeers = peerDelaysMs.stream().filter(peer -> peer * FACTOR <= own).count();
-        if (own >= SLOW_MS && fasterPeers > peerDelaysMs.size() / 2) {
+        if (own >= thresholdMs && fasterPeers > peerDelaysMs.size() / 2) {
             if (!slow) {
                 boolean relapse = samplesSinceSlow < 2 * MAX_HOLD;
                 hold = relapse ? Math.min(2 * hold, MAX_HOLD) : FIRST_HOLD;

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.cluster;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.peer.CallKind;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Tracks the [Impairment]s of all nodes by measuring this node and polling the others. An
-/// impairment is a reason not to lead raft groups: low disk, low memory or slowness.
+/// impairment is a reason not to lead raft groups: low disk, low memory, slowness or a missing link.
 ///
 /// It also stretches the raft timeouts while this node is overloaded, see [TimeoutScaler].
 ///
@@ -40,13 +42,18 @@ public final class VitalsMonitor implements LeaderFitness {
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
 
+    /// A write waits for more than one fsync of its leader, and an fsync varies less than a timer.
+    private static final int FSYNC_WEIGHT = 4;
+
     private final RaftGroups groups;
+    private final OutageDetector outages;
     private final int self;
     private final PeerCalls calls;
     private final Supplier<? extends Collection<Integer>> peerIds;
     private final Resources resources;
     private final Clock clock;
-    private final SlowNodeDetector detector = new SlowNodeDetector();
+    private final SlowNodeDetector detector = new SlowNodeDetector(SlowNodeDetector.SLOW_MS);
+    private final SlowNodeDetector stalls = new SlowNodeDetector(SlowNodeDetector.TOO_SLOW_MS);
     private final TimeoutScaler scaler = new TimeoutScaler();
     private long probedAt;
 
@@ -62,8 +69,13 @@ public final class VitalsMonitor implements LeaderFitness {
     private long worstLatenessNanos;
 
     /// The sources of this node's resource state.
+    ///
+    /// @param replicaFault whether the journal has failed, or a replica that every node needs is outdated
     public record Resources(
-            BooleanSupplier diskLow, BooleanSupplier memoryLow, Supplier<JournalStats> journal) {}
+            BooleanSupplier diskLow,
+            BooleanSupplier memoryLow,
+            BooleanSupplier replicaFault,
+            Supplier<JournalStats> journal) {}
 
     private record Peer(NodeVitals vitals, long roundTripNanos) {}
 
@@ -73,10 +85,12 @@ public final class VitalsMonitor implements LeaderFitness {
             PeerCalls calls,
             Supplier<? extends Collection<Integer>> peerIds,
             Resources resources,
+            OutageDetector outages,
             Clock clock) {
         this.groups = groups;
         this.self = groups.nodeId();
         this.calls = calls;
+        this.outages = outages;
         this.peerIds = peerIds;
         this.resources = resources;
         this.clock = clock;
@@ -112,6 +126,14 @@ public final class VitalsMonitor implements LeaderFitness {
             peerIds.get().stream().filter(node -> !peers.containsKey(node)).forEach(this::poll);
         }
         own = ownVitals();
+        outages.tick(localFault());
+    }
+
+    private NodeOutage localFault() {
+        if (resources.replicaFault().getAsBoolean()) {
+            return NodeOutage.REPLICA_FAULT;
+        }
+        return stalls.isSlow() ? NodeOutage.TOO_SLOW : NodeOutage.NONE;
     }
 
     private NodeVitals ownVitals() {
@@ -124,17 +146,20 @@ public final class VitalsMonitor implements LeaderFitness {
 
     private void sample(long elapsedNanos) {
         long roundTrip = peers.values().stream().mapToLong(Peer::roundTripNanos).min().orElse(0);
-        long delay = Math.max(Math.max(worstLatenessNanos, roundTrip), syncNanos(elapsedNanos));
+        long sync = syncNanos(elapsedNanos);
+        long delay = Math.max(Math.max(worstLatenessNanos, roundTrip), sync);
         worstLatenessNanos = 0;
         scaleTimeouts(delay);
         boolean wasSlow = detector.isSlow();
+        List<Long> peerDelaysMs =
+                peers.values().stream().map(peer -> peer.vitals().delayMs()).toList();
         detector.sample(
-                TimeUnit.NANOSECONDS.toMillis(delay),
-                peers.values().stream().map(peer -> peer.vitals().delayMs()).toList());
+                TimeUnit.NANOSECONDS.toMillis(Math.max(delay, FSYNC_WEIGHT * sync)), peerDelaysMs);
+        stalls.sample(TimeUnit.NANOSECONDS.toMillis(delay), peerDelaysMs);
         if (detector.isSlow() && !wasSlow) {
             LOG.warn(
                     "This node is much slower than the others: its timers, fsyncs or network round trips take {} ms",
-                    detector.delayMs());
+                    stalls.delayMs());
         } else if (wasSlow && !detector.isSlow()) {
             LOG.info("This node is no longer slow");
         }
@@ -200,18 +225,22 @@ public final class VitalsMonitor implements LeaderFitness {
 
     @Override
     public Set<Impairment> impairments(int node) {
-        if (node == self) {
-            return own.impairments();
-        }
         Peer peer = peers.get(node);
-        return (peer == null ? NodeVitals.HEALTHY : peer.vitals()).impairments();
+        NodeVitals vitals = node == self ? own : peer == null ? NodeVitals.HEALTHY : peer.vitals();
+        NodeOutage outage = outages.outageOf(node);
+        if (outage != NodeOutage.NO_MAJORITY && outage != NodeOutage.MISSING_LINK) {
+            return vitals.impairments();
+        }
+        Set<Impairment> all = EnumSet.of(Impairment.PARTITIONED);
+        all.addAll(vitals.impairments());
+        return all;
     }
 
     /// Returns the nodes that have an impairment, this one included, by id.
     public Map<Integer, Set<Impairment>> impairedNodes() {
         Map<Integer, Set<Impairment>> impaired = new TreeMap<>();
-        peers.forEach((node, peer) -> impaired.put(node, peer.vitals().impairments()));
-        impaired.put(self, own.impairments());
+        peers.keySet().forEach(node -> impaired.put(node, impairments(node)));
+        impaired.put(self, impairments(self));
         impaired.values().removeIf(Set::isEmpty);
         return impaired;
     }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// |---|---|---|
 /// | 1, 2 | 1 | none: with two voters, the failure of either would stop the other |
 /// | 3, 4 | 3 | 1 |
-/// | 5 or more | 5, or 3 in data groups | 2, or 1 among the replicas of a data group |
+/// | 5 or more | 5, or by default 3 in data groups | 2, or 1 among three replicas |
 public final class VoterPlan {
 
     private VoterPlan() {}
@@ -45,9 +45,9 @@ public final class VoterPlan {
     }
 
     /// Returns the members as `meta`, a services group or the keyspace sees them. Nodes without its role
-    /// count as leaving, except those that are needed for three voters.
+    /// count as leaving, except those that are needed for three voters, or for `minReplicas`.
     public static List<ClusterMember> forGroup(
-            int group, Collection<ClusterMember> members, Set<Integer> dead) {
+            int group, Collection<ClusterMember> members, Set<Integer> dead, int minReplicas) {
         NodeRole role = GroupKind.KEYSPACE.has(group) ? NodeRole.KEYS : NodeRole.SERVICES;
         ToIntFunction<ClusterMember> distance =
                 member -> member.roles().distanceTo(NodePool.shared(role));
@@ -62,7 +62,7 @@ public final class VoterPlan {
         int min = nearest.stream().mapToInt(distance).min().orElse(0);
         long count =
                 Math.max(
-                        REPLICAS,
+                        Math.max(REPLICAS, minReplicas),
                         nearest.stream()
                                 .filter(member -> distance.applyAsInt(member) == min)
                                 .count());

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Reconciles the voters and leaders of the raft groups that this node leads with the [VoterPlan],
@@ -43,6 +44,7 @@ final class VoterReconciler {
     private final TcpPeerLink link;
     private final LeaderFitness fitness;
     private final Supplier<DataGroups> intent;
+    private final IntSupplier minReplicas;
     private final Supplier<Set<Integer>> dead;
     private final Clock clock;
 
@@ -71,8 +73,10 @@ final class VoterReconciler {
             TcpPeerLink link,
             LeaderFitness fitness,
             Supplier<DataGroups> intent,
+            IntSupplier minReplicas,
             Supplier<Set<Integer>> dead,
             Clock clock) {
+        this.minReplicas = minReplicas;
         this.dead = dead;
         this.groups = groups;
         this.members = members;
@@ -125,7 +129,8 @@ final class VoterReconciler {
                 continue;
             }
             Collection<ClusterMember> groupMembers =
-                    VoterPlan.forGroup(status.id(), now.byNode().values(), dead.get());
+                    VoterPlan.forGroup(
+                            status.id(), now.byNode().values(), dead.get(), minReplicas.getAsInt());
             VoterPlan.Change change =
                     VoterPlan.nextChange(groupMembers, reachable, status.voters(), dead.get());
             boolean removesSelf =

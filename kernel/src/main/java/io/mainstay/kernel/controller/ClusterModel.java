@@ -46,9 +46,11 @@ final class ClusterModel {
 
     private final Map<Integer, Host> hostsById = new HashMap<>();
     private final DataGroups stored;
+    private final int minReplicas;
 
     ClusterModel(PlanInput input) {
         stored = input.intent();
+        minReplicas = input.minReplicas();
         wantedNodePools =
                 Stream.concat(
                                 NodePool.withDataGroups(
@@ -98,6 +100,11 @@ final class ClusterModel {
         group.reset();
         groups.add(group);
         return group;
+    }
+
+    /// Returns the number of replicas for a group of this factor, given enough nodes.
+    int replicasFor(int factor) {
+        return Math.max(factor, minReplicas);
     }
 
     /// Returns the distance within which a node pool has this many nodes. Nodes that are down count, so
@@ -238,7 +245,7 @@ final class ClusterModel {
 
         private Group(DataGroup intent, Load load, int pool, NodePool nodePool) {
             this.nodePool = nodePool;
-            this.maxDistance = reach(nodePool, intent.factor());
+            this.maxDistance = reach(nodePool, replicasFor(intent.factor()));
             this.intent = intent;
             this.load = load;
             this.pool = pool;

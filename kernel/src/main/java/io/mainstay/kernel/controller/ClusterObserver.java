@@ -147,6 +147,7 @@ final class ClusterObserver {
                 context.intent(),
                 nodes,
                 loads,
+                context.intent().minReplicas(context.probe.features()),
                 VoterPlan.voterCount(members),
                 config.maxMovesPerNode(),
                 balance,

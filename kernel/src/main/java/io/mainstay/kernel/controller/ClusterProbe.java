@@ -1,6 +1,7 @@
 package io.mainstay.kernel.controller;
 
 import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.ReplicaReport;
 
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface ClusterProbe {
 
     ClusterMembers members();
+
+    FeatureGate features();
 
     /// Whether [#members] has the configured roles of this node.
     default boolean areRolesPublished(int self) {

@@ -187,7 +187,7 @@ final class PlacementPlanner {
     }
 
     private void resize(Group group) {
-        int size = Math.min(group.intent.factor(), input.maxVoters());
+        int size = Math.min(model.replicasFor(group.intent.factor()), input.maxVoters());
         while (group.replicas.size() > size) {
             group.remove(
                     Collections.max(
@@ -405,7 +405,9 @@ final class PlacementPlanner {
 
     private int newGroupSize(int factor) {
         int hosting = (int) model.hosts.stream().filter(Host::wantsReplicas).count();
-        return Math.min(factor, Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
+        return Math.min(
+                model.replicasFor(factor),
+                Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
     }
 
     private long wantedGroups(NodePool pool, int factor, int nodes) {

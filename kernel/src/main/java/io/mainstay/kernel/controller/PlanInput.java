@@ -11,6 +11,7 @@ import java.util.Set;
 ///
 /// @param nodes the members of the cluster, ordered by id
 /// @param loads by group id; a missing group counts as empty and idle
+/// @param minReplicas see [DataGroups#minReplicas]
 /// @param maxVoters the most voters that a group may have in a cluster of this size
 /// @param maxMovesPerNode the most replicas that one node builds at a time
 /// @param balance whether replicas may move only to even out zones, counts, disk or load
@@ -20,6 +21,7 @@ record PlanInput(
         DataGroups intent,
         List<Node> nodes,
         Map<Integer, Load> loads,
+        int minReplicas,
         int maxVoters,
         int maxMovesPerNode,
         boolean balance,

@@ -11,6 +11,9 @@ public enum Feature {
     /// The ACLs of a topic also protect the topics that hold its retries and dead letters.
     PROTECTED_COPIES(FormatLevel.V0_5),
 
+    /// The minimum replication factor applies to all raft groups, not only to new queues and topics.
+    MIN_FACTOR_FOR_ALL(FormatLevel.V0_5),
+
     /// The role that reads status and metrics, but no stored data.
     MONITOR_ROLE(FormatLevel.V0_5),
 

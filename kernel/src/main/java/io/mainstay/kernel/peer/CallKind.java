@@ -17,6 +17,8 @@ public enum CallKind {
     VITALS(6),
     /// A node's clock, see [io.mainstay.kernel.cluster.ClockKeeper].
     CLOCK(7),
+    /// The links between nodes, see [io.mainstay.kernel.cluster.OutageDetector].
+    LINKS(8),
     /// Used by tests only.
     PROBE(127);
 

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /// The intended placement of one data group. The group's own log holds its actual voters, which
 /// follow this intent. Immutable; the lists hold sorted node ids.
 ///
-/// @param factor the replication factor: 1, 3 or 5. A small cluster has fewer replicas
+/// @param factor the replication factor: 1, 3 or 5. A small cluster has fewer replicas, and
+///     one with a higher [minimum][DataGroups#minFactor] has more
 /// @param version grows with each change of `replicas`; a command for an older one has no effect
 /// @param replicas the wanted voters; empty until the group [is adopted][#isAdopted]
 /// @param catchingUp those of `replicas` that have not yet reported a complete replica, and
@@ -73,6 +74,11 @@ public record DataGroup(
     /// Whether `meta` records the group's replicas. It does not for a moment after a bootstrap, a restore or an upgrade.
     public boolean isAdopted() {
         return !replicas.isEmpty();
+    }
+
+    /// Returns [#factor], or the number of replicas if the cluster's minimum has raised it.
+    public int currentFactor() {
+        return Math.max(factor, replicas.size());
     }
 
     public boolean isActive() {

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.placement;
 
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.GroupKind;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import java.util.function.Predicate;
 /// @param initialCount the number of groups that the cluster was bootstrapped with. They have the
 ///     lowest ids and the factor 3, and only they hold hash-routed names
 /// @param lastId the highest [number][GroupKind#number] ever used; a number is never used twice
-/// @param minFactor the lowest replication factor of a new queue or topic; 0 in an upgraded cluster
+/// @param minFactor the lowest replication factor of any group; 0 in an upgraded cluster
 ///     until the operator sets one
 /// @param requestedFactors the factors for which groups were requested
 /// @param acceptsReplicas the setting `cluster.replicas` of each node that has reported it
@@ -155,6 +157,11 @@ public record DataGroups(
     public int effectiveQueueFactor(int requested) {
         int wanted = requested <= 0 ? DEFAULT_FACTOR : requested;
         return Math.min(MAX_FACTOR, Math.max(minFactor, wanted) | 1);
+    }
+
+    /// Returns the fewest replicas that any group gets if there are enough nodes: 1, 3 or 5.
+    public int minReplicas(FeatureGate gate) {
+        return gate.isEnabled(Feature.MIN_FACTOR_FOR_ALL) ? minFactor | 1 : 1;
     }
 
     /// Returns the first assigned node if it has a replica, else the leader that the controller chose;

@@ -108,7 +108,8 @@ class ClusterManagerTest {
         assertThat(groups.awaitReady(READY)).isTrue();
         MetaBootstrap.bootstrap(groups.meta(), placement, "0", 0).get(30, TimeUnit.SECONDS);
         cluster.setPlacementIntent(
-                new DataGroupsMachine(() -> placement.applied().queues().groups())::view);
+                new DataGroupsMachine(() -> placement.applied().queues().groups())::view,
+                placement);
         return node;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 class SlowNodeDetectorTest {
 
-    private final SlowNodeDetector detector = new SlowNodeDetector();
+    private final SlowNodeDetector detector = new SlowNodeDetector(SlowNodeDetector.SLOW_MS);
 
     private void sample(int seconds, long ownMs, Long... peersMs) {
         for (int i = 0; i < seconds; i++) {

@@ -59,7 +59,7 @@ class VoterPlanTest {
                                                                         : "topics"),
                                                         "")))
                         .toList();
-        return VoterPlan.forGroup(0, all, Set.of());
+        return VoterPlan.forGroup(0, all, Set.of(), 1);
     }
 
     @Test

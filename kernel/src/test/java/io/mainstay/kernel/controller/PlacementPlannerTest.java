@@ -6,10 +6,12 @@ import io.mainstay.kernel.controller.PlanInput.Hosting;
 import io.mainstay.kernel.controller.PlanInput.Liveness;
 import io.mainstay.kernel.controller.PlanInput.Load;
 import io.mainstay.kernel.controller.PlanInput.Node;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.NodePool;
+import io.mainstay.kernel.placement.NodeRole;
 import io.mainstay.kernel.placement.NodeRoles;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
@@ -61,6 +63,28 @@ class PlacementPlannerTest {
         PlannedCluster three = cluster(3);
         assertThat(three.groups()).hasSize(8).allMatch(group -> group.replicas().size() == 3);
         assertThat(spread(three, node -> group -> group.leader() == node)).isEqualTo(1);
+    }
+
+    @Test
+    void minimumFactorAppliesToExistingGroupsOnceFinalized() {
+        PlannedCluster cluster = cluster(6);
+        cluster.apply(new DataGroupCommand.RequestFactor(1));
+        cluster.apply(new DataGroupCommand.RequestShards(NodePool.shared(NodeRole.KEYS), 2));
+        List<Integer> sizes = sizes(cluster.converge());
+        assertThat(sizes).containsOnly(1, 3);
+
+        cluster.formatLevel = FormatLevel.V0_4;
+        cluster.apply(new DataGroupCommand.SetMinFactor(4));
+        assertThat(cluster.plan()).isEmpty();
+        cluster.formatLevel = FormatLevel.V0_5;
+        assertThat(sizes(cluster.converge())).hasSameSizeAs(sizes).containsOnly(5);
+
+        cluster.apply(new DataGroupCommand.SetMinFactor(1));
+        assertThat(sizes(cluster.converge())).isEqualTo(sizes);
+    }
+
+    private static List<Integer> sizes(PlannedCluster cluster) {
+        return cluster.groups().stream().map(group -> group.replicas().size()).toList();
     }
 
     @Test
@@ -336,7 +360,14 @@ class PlacementPlannerTest {
             commands =
                     PlacementPlanner.plan(
                             new PlanInput(
-                                    intent, nodes, loads, 5, PlannedCluster.MAX_MOVES, true, true));
+                                    intent,
+                                    nodes,
+                                    loads,
+                                    1,
+                                    5,
+                                    PlannedCluster.MAX_MOVES,
+                                    true,
+                                    true));
             timesMs.add((System.nanoTime() - start) / 1_000_000);
             for (DataGroupCommand command : commands) {
                 DataGroupCommand.Assign assign = (DataGroupCommand.Assign) command;

@@ -7,6 +7,7 @@ import io.mainstay.kernel.controller.PlanInput.Hosting;
 import io.mainstay.kernel.controller.PlanInput.Liveness;
 import io.mainstay.kernel.controller.PlanInput.Load;
 import io.mainstay.kernel.controller.PlanInput.Node;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
@@ -33,6 +34,7 @@ final class PlannedCluster {
     final SortedMap<Integer, Node> nodes = new TreeMap<>();
     final Map<Integer, Load> loads = new HashMap<>();
     boolean balance = true;
+    int formatLevel = FormatLevel.V0_5;
     GroupConstraints constraints = GroupConstraints.NONE;
 
     /// The replicas that were copied, and their bytes.
@@ -125,6 +127,7 @@ final class PlannedCluster {
                 intent(),
                 List.copyOf(nodes.values()),
                 loads,
+                intent().minReplicas(() -> formatLevel),
                 VoterPlan.voterCount(nodes.size()),
                 MAX_MOVES,
                 balance,

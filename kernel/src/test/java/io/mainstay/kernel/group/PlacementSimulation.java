@@ -42,15 +42,6 @@ final class PlacementSimulation implements SimWorkload {
     private static final long CONVERGENCE_TIMEOUT_MS = 120_000;
     private static final int MAX_GROUPS_PER_NODE = 30;
     private static final int MIN_MEMBERS = 4;
-    private static final PlacementConfig CONFIG =
-            new PlacementConfig(
-                    true,
-                    1,
-                    true,
-                    4,
-                    Duration.ofSeconds(3),
-                    Duration.ofMillis(1_500),
-                    Duration.ofMillis(200));
 
     /// Distorts the intent as one node sees it, to plant a bug.
     interface IntentBug {
@@ -95,6 +86,7 @@ final class PlacementSimulation implements SimWorkload {
     private int lostTargets;
     private boolean losesTarget;
     private boolean hasRoles;
+    private int minFactor = 1;
     private @Nullable PlacementGuest guest;
 
     /// The node that is leaving or lost, and still a member; 0 for none.
@@ -142,6 +134,13 @@ final class PlacementSimulation implements SimWorkload {
         Summary summary = run(seed, simulation);
         SimChecker.require(!simulation.intent.pools().isEmpty(), "no group is in a pool");
         return summary;
+    }
+
+    /// Like [#run], but every group must end with five replicas.
+    static Summary runWithFiveReplicas(long seed) {
+        PlacementSimulation simulation = new PlacementSimulation(seed, 9, 10_000, IntentBug.NONE);
+        simulation.minFactor = 5;
+        return run(seed, simulation);
     }
 
     private static Summary run(long seed, PlacementSimulation simulation) {
@@ -270,7 +269,7 @@ final class PlacementSimulation implements SimWorkload {
         Set<Integer> dead = services.get(leader.id).deadNodes();
         VoterPlan.Change change =
                 VoterPlan.nextChange(
-                        VoterPlan.forGroup(0, members.byNode().values(), dead),
+                        VoterPlan.forGroup(0, members.byNode().values(), dead, minFactor),
                         reachable,
                         voters,
                         dead);
@@ -442,7 +441,7 @@ final class PlacementSimulation implements SimWorkload {
                             : !group.moving()
                                     && group.replicas().size()
                                             == Math.min(
-                                                    group.factor(),
+                                                    Math.max(minFactor, group.factor()),
                                                     VoterPlan.voterCount(running.size()))
                                     && hosts.stream()
                                             .map(node -> node.id)
@@ -533,7 +532,14 @@ final class PlacementSimulation implements SimWorkload {
                         host.groups(),
                         () -> distorted(host.node(), meta.groups.view()),
                         new Probe(host.node(), meta.members),
-                        CONFIG,
+                        new PlacementConfig(
+                                true,
+                                minFactor,
+                                true,
+                                4,
+                                Duration.ofSeconds(3),
+                                Duration.ofMillis(1_500),
+                                Duration.ofMillis(200)),
                         host.platform().clock());
         services.put(host.node(), service);
         host.every(20 * MS, service::tick);
@@ -586,6 +592,11 @@ final class PlacementSimulation implements SimWorkload {
         @Override
         public ClusterMembers members() {
             return machine.members();
+        }
+
+        @Override
+        public FeatureGate features() {
+            return FeatureGate.at(FormatLevel.V0_5);
         }
 
         @Override

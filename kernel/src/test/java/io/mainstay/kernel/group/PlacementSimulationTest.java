@@ -50,6 +50,14 @@ class PlacementSimulationTest {
         }
     }
 
+    @Test
+    @LongTest
+    void groupsGrowToFiveReplicasAndLoseNothing() {
+        for (int seed = 1; seed <= TestScale.of(1, 3, 30); seed++) {
+            assertThat(PlacementSimulation.runWithFiveReplicas(seed).moves()).isPositive();
+        }
+    }
+
     private static void run(int nodes, int chaosMs, int seeds) {
         long first = Long.getLong("mainstay.seed", 1);
         int count =

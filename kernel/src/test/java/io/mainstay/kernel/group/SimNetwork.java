@@ -326,6 +326,11 @@ final class SimNetwork {
         return partitioned[from][to];
     }
 
+    void cut(int one, int other) {
+        partitioned[one][other] = true;
+        partitioned[other][one] = true;
+    }
+
     void isolate(int node) {
         for (int other = 1; other < partitioned.length; other++) {
             partitioned[node][other] = other != node;

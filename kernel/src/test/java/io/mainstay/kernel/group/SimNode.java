@@ -26,6 +26,7 @@ import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
@@ -194,6 +195,10 @@ public final class SimNode {
         shards.clear();
         groups.schedulers.all().forEach(each -> shards.add(new SimShard(this, each, random)));
         simulation.workload.onNodeStarted(host);
+    }
+
+    JournalStats journalStats() {
+        return journal.stats();
     }
 
     SimWorkload workload() {

@@ -169,7 +169,7 @@ public final class SettingsCatalog {
                         "",
                         0,
                         5,
-                        "Lowest replication factor of new queues and topics; 2 means 3, and 4 means 5. A node stores it for the whole cluster when it starts. 0 keeps the stored value: at first 1, or 3 for topics in a cluster that has never stored one."));
+                        "Lowest replication factor of all data, new or existing; 2 means 3, and 4 means 5. With 5, five nodes survive two failures. A node stores it for the whole cluster when it starts. 0 keeps the stored value: at first 1, or 3 for topics in a cluster that has never stored one."));
         to.add(
                 Setting.number(
                         "cluster.copy-bytes-per-second",

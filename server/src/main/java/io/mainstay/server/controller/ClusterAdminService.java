@@ -82,7 +82,8 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     private ClusterJson overview(ClusterStatusSnapshot now) {
-        return new ClusterOverview(now, cluster.members().byNode(), directory)
+        return new ClusterOverview(
+                        now, cluster.members().byNode(), directory, cluster.minReplicas())
                 .toJson(groups.clusterId(), placement.placement().level(), mover);
     }
 

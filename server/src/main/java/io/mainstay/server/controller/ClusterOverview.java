@@ -26,7 +26,10 @@ import java.util.TreeMap;
 ///
 /// @param members by node id
 record ClusterOverview(
-        ClusterStatusSnapshot now, Map<Integer, ClusterMember> members, GroupDirectory directory) {
+        ClusterStatusSnapshot now,
+        Map<Integer, ClusterMember> members,
+        GroupDirectory directory,
+        int minReplicas) {
 
     ClusterJson toJson(String clusterId, int formatLevel, ReplicaMover mover) {
         Map<Integer, String> zones = new TreeMap<>();
@@ -64,7 +67,7 @@ record ClusterOverview(
     private boolean hasVoterWithoutRole(RaftGroupReport group) {
         return !group.isDataGroup()
                 && group.voters().size() > 1
-                && VoterPlan.forGroup(group.id(), members.values(), Set.of()).stream()
+                && VoterPlan.forGroup(group.id(), members.values(), Set.of(), minReplicas).stream()
                         .anyMatch(
                                 member ->
                                         member.isLeaving()
@@ -82,7 +85,7 @@ record ClusterOverview(
                 now.lag(group),
                 now.inSyncVoters(group),
                 now.isUnderReplicated(group),
-                wanted == null ? null : wanted.factor(),
+                wanted == null ? null : wanted.currentFactor(),
                 state == null ? null : state.bytes(),
                 state == null ? null : state.writeBytesPerSecond());
     }

@@ -154,7 +154,7 @@ public record ClusterStatusSnapshot(
     /// Whether a data group has the replication factor 1. It has two voters for a moment when it moves.
     public boolean hasFactorOne(RaftGroupReport group) {
         DataGroup wanted = intent.get(group.id());
-        return wanted != null && wanted.factor() == 1;
+        return wanted != null && wanted.currentFactor() == 1;
     }
 
     /// Whether the group is a data group that depends on a single node.

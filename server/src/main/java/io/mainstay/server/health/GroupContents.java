@@ -18,6 +18,12 @@ import java.util.stream.Stream;
 public interface GroupContents {
     int MAX_LISTED = 5;
 
+    // The beginnings of the entries.
+    String QUEUE = "queue ";
+    String TOPIC = "topic ";
+    String KEYS = "Redis keys of ";
+    String REGISTRY = "a part of the service registry";
+
     /// Returns entries such as `queue orders`. A topic counts if any of its partitions does.
     List<String> in(Collection<Integer> groups);
 
@@ -32,21 +38,21 @@ public interface GroupContents {
                     services.get(Messaging.class).topology().view().vhosts().stream()
                             .flatMap(vhost -> vhost.queues().stream())
                             .filter(queue -> groups.contains(queue.group()))
-                            .map(queue -> "queue " + queue.name());
+                            .map(queue -> QUEUE + queue.name());
             Stream<String> topics =
                     services.get(TopicNamespaces.class).allTopics().stream()
                             .filter(topic -> !Collections.disjoint(groups, topic.raftGroups()))
-                            .map(topic -> "topic " + topic.name());
+                            .map(topic -> TOPIC + topic.name());
             Stream<String> keys =
                     services.find(KeyspaceService.class).stream()
                             .flatMap(keyspace -> keyspace.namespacesIn(groups).stream())
-                            .map(namespace -> "Redis keys of " + namespace);
+                            .map(namespace -> KEYS + namespace);
             Stream<String> registry =
                     services
                             .find(RegistryService.class)
                             .filter(each -> each.slotsIn(groups) > 0)
                             .stream()
-                            .map(_ -> "a part of the service registry");
+                            .map(_ -> REGISTRY);
             return Stream.of(queues, topics, keys, registry).flatMap(names -> names).toList();
         };
     }

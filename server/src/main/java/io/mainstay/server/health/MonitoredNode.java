@@ -1,5 +1,6 @@
 package io.mainstay.server.health;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.host.RaftGroups;
@@ -21,4 +22,8 @@ public interface MonitoredNode {
 
     /// Whether the node serves clients.
     boolean isReady();
+
+    default NodeOutage outage() {
+        return cluster().outages().outageOf(groups().nodeId());
+    }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.server.health;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.head.base.status.HealthJson;
 import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -75,6 +76,7 @@ public record NodeHealth(
     private static final Set<String> SHARED_CODES =
             Set.of(
                     "journal-failed",
+                    "clients-rejected",
                     "disk-low",
                     "memory-low",
                     "outgoing-calls-paused",
@@ -162,6 +164,7 @@ public record NodeHealth(
     private List<ProblemJson> builtInProblems() {
         List<ProblemJson> problems = new ArrayList<>();
         checkJournal(problems);
+        checkOutage(problems);
         checkGroups(problems);
         checkNodes(problems);
         if (problems.stream().noneMatch(problem -> problem.code().equals("no-majority"))) {
@@ -187,6 +190,24 @@ public record NodeHealth(
                             "The journal accepts no writes: the disk reported an error, so nothing is acknowledged",
                             "Find the disk error in the node's log and the system log, repair or replace the disk, and restart the node."));
         }
+    }
+
+    private void checkOutage(List<ProblemJson> problems) {
+        NodeOutage outage = cluster.outages().outageOf(groups.nodeId());
+        if (outage == NodeOutage.NONE) {
+            return;
+        }
+        List<String> unlinked =
+                cluster.outages().unlinkedNodes().stream().map(cluster::displayName).toList();
+        problems.add(
+                new ProblemJson(
+                        "clients-rejected",
+                        "The node %s, so it disconnects its clients"
+                                .formatted(outage.description()),
+                        outage == NodeOutage.NO_MAJORITY || outage == NodeOutage.MISSING_LINK
+                                ? "Check that the peer port is open in both directions between it and %s. It serves again once the links are back."
+                                        .formatted(GroupContents.abbreviate(unlinked))
+                                : "Check its log, disk and CPU. It serves again once it keeps up."));
     }
 
     private void checkGroups(List<ProblemJson> problems) {
@@ -223,7 +244,7 @@ public record NodeHealth(
             problems.add(
                     new ProblemJson(
                             "no-majority",
-                            "Too many nodes are unreachable: registry reads and heartbeats still work, but no changes are accepted",
+                            "Too many nodes are unreachable: Redis, ZooKeeper, etcd, Consul keys, queues, topics and transactions are unavailable. The registry, configuration and the gateway serve their last state, and accept no changes",
                             "Start the nodes that are down. The cluster resumes automatically once a majority is up."));
         }
     }

@@ -1,5 +1,6 @@
 package io.mainstay.server.health;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.base.status.HistoryJson;
@@ -59,7 +60,15 @@ public record NodeStatusProvider(
 
     @Override
     public boolean isLocallyReady() {
-        return hasStarted.getAsBoolean() && !core.journal().hasFailed();
+        return hasStarted.getAsBoolean()
+                && !core.journal().hasFailed()
+                && (core.outage() == NodeOutage.NONE
+                        || !core.cluster().outages().doesAnotherServe());
+    }
+
+    @Override
+    public NodeOutage outage() {
+        return core.outage();
     }
 
     @Override

@@ -36,6 +36,14 @@ public record ReplicationMonitor(
         Supplier<ClusterMembers> members,
         GroupContents contents) {
 
+    /// The feature of each kind of entry of [GroupContents#in].
+    private static final List<Map.Entry<String, String>> FEATURES =
+            List.of(
+                    Map.entry(GroupContents.REGISTRY, "the service registry"),
+                    Map.entry(GroupContents.KEYS, "Redis"),
+                    Map.entry(GroupContents.QUEUE, "queues"),
+                    Map.entry(GroupContents.TOPIC, "topics"));
+
     /// See [ClusterStatusSnapshot#intent].
     public Map<Integer, DataGroup> intent() {
         return dataGroups.get().byId();
@@ -91,9 +99,11 @@ public record ReplicationMonitor(
             problems.add(
                     new ProblemJson(
                             "groups-offline",
-                            "Data groups have no quorum, so their queues, partitions and transactions are unavailable: "
-                                    + GroupContents.abbreviate(offline),
-                            "Start the nodes that are down. 'mainstay cluster status --groups' shows the nodes of each group."));
+                            "Raft groups have no quorum (%s). Unavailable, wholly or in part: %s"
+                                    .formatted(
+                                            GroupContents.abbreviate(offline),
+                                            describeFeatures(offline)),
+                            "Start the nodes that are down. 'mainstay cluster status --groups' shows the nodes of each group. With cluster.min-replication-factor=5, five nodes survive two failures."));
         }
         List<Integer> weak = activeGroups(group -> isUnderReplicated(group) && !isOffline(group));
         if (!weak.isEmpty()) {
@@ -130,6 +140,26 @@ public record ReplicationMonitor(
         return problems;
     }
 
+    /// Names the features that have data in the groups.
+    private String describeFeatures(List<Integer> groups) {
+        List<String> stored = contents.in(groups);
+        List<String> features = new ArrayList<>();
+        FEATURES.forEach(
+                feature -> {
+                    if (stored.stream().anyMatch(name -> name.startsWith(feature.getKey()))) {
+                        features.add(feature.getValue());
+                    }
+                });
+        if (groups.stream()
+                .anyMatch(id -> GroupKind.DATA.has(id) && id <= dataGroups.get().initialCount())) {
+            features.add("transactions, consumer groups, delayed messages");
+        }
+        if (groups.contains(GroupKind.DATA.id(1))) {
+            features.add("jobs, MQTT");
+        }
+        return features.isEmpty() ? "no stored data" : String.join(", ", features);
+    }
+
     private List<String> undersizedPools() {
         List<NodeRoles> nodes =
                 members.get().byNode().values().stream().map(ClusterMember::roles).toList();
@@ -148,7 +178,8 @@ public record ReplicationMonitor(
         for (DataGroup group : groups.byId().values()) {
             if (group.isActive()
                     && !groups.reserved().contains(group.id())
-                    && (group.factor() <= voters || !contents.in(List.of(group.id())).isEmpty())) {
+                    && (group.currentFactor() <= voters
+                            || !contents.in(List.of(group.id())).isEmpty())) {
                 needed.merge(groups.poolOf(group.id()), group.replicas().size(), Math::max);
             }
         }

@@ -162,7 +162,11 @@ final class DomainStarter {
                 new PlacementService(
                         groups,
                         dataGroups::view,
-                        new NodeClusterProbe(cluster, directory, config.journal().watermarkBytes()),
+                        new NodeClusterProbe(
+                                cluster,
+                                services.get(PlacementMachine.class),
+                                directory,
+                                config.journal().watermarkBytes()),
                         new PlacementConfig(
                                 settings.isOn("cluster.replicas"),
                                 settings.intValue("cluster.min-replication-factor"),

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
@@ -23,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Starts a node's heads (protocol listeners) and lists their endpoints. Thread-safe.
 final class HeadManager implements NodeHeads {
@@ -192,6 +195,16 @@ final class HeadManager implements NodeHeads {
     private synchronized void onStopping() {
         context = null;
         addedHeads.reversed().forEach(this::stop);
+    }
+
+    /// Returns the protocols whose clients must use another node.
+    Set<String> protocolsClosedBy(NodeOutage outage) {
+        return outage == NodeOutage.NONE
+                ? Set.of()
+                : factories.stream()
+                        .filter(factory -> !factory.keepsClientsDuring(outage))
+                        .flatMap(factory -> factory.protocols().stream())
+                        .collect(Collectors.toSet());
     }
 
     List<Endpoint> endpoints() {

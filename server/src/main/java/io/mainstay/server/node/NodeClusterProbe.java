@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.controller.ClusterProbe;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Describes the cluster to the placement controller, from `meta` and the nodes' reports.
 ///
 /// @param watermarkBytes the free space below which a node rejects writes
-record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long watermarkBytes)
+record NodeClusterProbe(
+        ClusterManager cluster, FeatureGate features, GroupDirectory directory, long watermarkBytes)
         implements ClusterProbe {
 
     @Override

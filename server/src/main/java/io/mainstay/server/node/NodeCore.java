@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.controller.PlacementService;
@@ -101,10 +102,11 @@ public record NodeCore(
     }
 
     /// Whether the node serves clients: every essential raft group has a leader, on any node,
-    /// and the journal accepts writes.
+    /// the journal accepts writes, and the node has no [#outage].
     @Override
     public boolean isReady() {
         return !journal.hasFailed()
+                && outage() == NodeOutage.NONE
                 && groups.hosted().stream()
                         .filter(this::isEssential)
                         .allMatch(
@@ -112,6 +114,13 @@ public record NodeCore(
                                         group.status().role().hasLeader()
                                                 && (group.info().isPlaced()
                                                         || !group.isOutdated()));
+    }
+
+    /// See [io.mainstay.kernel.cluster.VitalsMonitor.Resources].
+    boolean hasReplicaFault() {
+        return journal.hasFailed()
+                || groups.hosted().stream()
+                        .anyMatch(group -> !group.info().isPlaced() && group.isOutdated());
     }
 
     @Override

@@ -169,7 +169,7 @@ final class NodeCoreOpener {
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
         services.register(DataGroupsMachine.class, dataGroups);
         cluster.machine().setDataGroups(dataGroups::applied);
-        cluster.setPlacementIntent(dataGroups::view);
+        cluster.setPlacementIntent(dataGroups::view, placement);
         boolean isNew =
                 RaftGroups.hasBootstrapped(platform) == null && effectiveConfig.joinInfo() == null;
         parts.add(new NodeTiering(config.values(), platform, services));

@@ -287,7 +287,9 @@ public final class ServerNode implements StartedNode {
                         () -> tree.pools().onDirectMeasured(alarm.memory().directBytes()));
         MemoryMonitor memory = new MemoryMonitor(tree, alarm.memory()::usedBytes);
         memory.register(metrics, core.services().get(HealthChecks.class));
-        VitalsMonitor vitals = startVitalsMonitor(core, alarm);
+        TrafficMonitor traffic =
+                new TrafficMonitor(core.platform().clock(), core.platform().memory(), metrics);
+        VitalsMonitor vitals = startVitalsMonitor(core, alarm, traffic);
         NodeServices services = core.services();
         ReplicationMonitor replication =
                 new ReplicationMonitor(
@@ -377,10 +379,7 @@ public final class ServerNode implements StartedNode {
                         config.values().number("amqp.max-connections")));
         services.register(NodeBackup.class, backupWriter);
         services.register(FeatureEventLoops.class, httpLoops);
-        ClusterTrafficCollector.start(
-                services,
-                core.cluster().name(),
-                new TrafficMonitor(core.platform().clock(), core.platform().memory(), metrics));
+        ClusterTrafficCollector.start(services, core.cluster().name(), traffic);
         registerOutboundServices(config, core, httpLoops.of(FeatureEventLoops.Feature.ADMIN));
         services.register(NodeHeads.class, heads);
         heads.start(
@@ -428,7 +427,9 @@ public final class ServerNode implements StartedNode {
     }
 
     /// Watches the resources of all nodes, and keeps leadership off those that are impaired.
-    private VitalsMonitor startVitalsMonitor(NodeCore core, ResourceAlarm alarm) {
+    /// Disconnects the clients during an outage.
+    private VitalsMonitor startVitalsMonitor(
+            NodeCore core, ResourceAlarm alarm, TrafficMonitor traffic) {
         ClusterManager cluster = core.cluster();
         Clock clock = core.platform().clock();
         VitalsMonitor vitals =
@@ -437,7 +438,11 @@ public final class ServerNode implements StartedNode {
                         cluster.calls(),
                         cluster.link()::peers,
                         new VitalsMonitor.Resources(
-                                alarm::isDiskLow, alarm.memory()::isLow, core.journal()::stats),
+                                alarm::isDiskLow,
+                                alarm.memory()::isLow,
+                                core::hasReplicaFault,
+                                core.journal()::stats),
+                        cluster.outages(),
                         clock);
         cluster.setLeaderFitness(vitals);
         ImpairmentFailover failover = new ImpairmentFailover(core.groups(), cluster, vitals, clock);
@@ -445,6 +450,7 @@ public final class ServerNode implements StartedNode {
                 () -> {
                     vitals.tick();
                     failover.tick();
+                    traffic.rejectClientsOf(heads.protocolsClosedBy(core.outage()));
                 };
         parts.add(core.platform().threads().every("mainstay-vitals", VitalsMonitor.TICK, tick));
         return vitals;

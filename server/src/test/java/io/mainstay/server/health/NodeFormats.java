@@ -1,5 +1,6 @@
 package io.mainstay.server.health;
 
+import io.mainstay.kernel.cluster.LinkReport;
 import io.mainstay.kernel.cluster.NodeVitals;
 import io.mainstay.server.golden.GoldenFormat;
 
@@ -19,7 +20,12 @@ public final class NodeFormats {
                             "peer/node-vitals",
                             NodeVitals.class,
                             NodeVitals.CODEC::encode,
-                            NodeVitals.CODEC::decode));
+                            NodeVitals.CODEC::decode),
+                    GoldenFormat.of(
+                            "peer/link-report",
+                            LinkReport.class,
+                            LinkReport.CODEC::encode,
+                            LinkReport.CODEC::decode));
 
     private NodeFormats() {}
 }

@@ -103,6 +103,11 @@ public final class ProxiedNetwork implements TestNetwork {
         cutLinks.add(link);
     }
 
+    /// Applies [FaultProxy#degrade] to all links.
+    public void degrade(int delayMs, double lossShare) {
+        links.values().forEach(link -> link.degrade(delayMs, lossShare));
+    }
+
     @Override
     public boolean heal() {
         boolean allDropped = cutLinks.stream().allMatch(link -> link.connections() > 0);

@@ -25,6 +25,7 @@ import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.QueueLocks;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.GroupAdmission;
 import io.mainstay.topics.namespace.GroupQuota;
@@ -209,9 +210,16 @@ public final class Broker implements AutoCloseable {
                         });
     }
 
-    /// Returns the `host:port` of a listener at the other reachable nodes, by node id.
+    /// Returns the `host:port` of a listener at the other serving nodes, by node id.
     public SortedMap<Integer, String> remoteEndpoints(String listener) {
-        return namespaces.in(NamespaceName.DEFAULT).store().remoteEndpoints(listener);
+        return servingEndpoints(namespaces.in(NamespaceName.DEFAULT).store(), listener);
+    }
+
+    /// Like [#remoteEndpoints], as a store knows them.
+    public static SortedMap<Integer, String> servingEndpoints(TopicStore store, String listener) {
+        SortedMap<Integer, String> all = new TreeMap<>(store.remoteEndpoints(listener));
+        all.keySet().removeIf(node -> !store.replication().isServing(node));
+        return all;
     }
 
     public int nodeId() {

@@ -21,6 +21,9 @@ public interface ReplicationStatus {
     /// Whether a node is this one or connected to it.
     boolean isReachable(int node);
 
+    /// Whether another node serves all data, and not only the partitions that it leads.
+    boolean isServing(int node);
+
     /// Returns the ids of the nodes that host a partition, whether or not it has a leader. As in
     /// Kafka, the preferred leader comes first, and a move lists both its sources and its targets.
     List<Integer> replicas(TopicView topic, int partition);

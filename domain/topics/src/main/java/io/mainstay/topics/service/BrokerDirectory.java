@@ -34,11 +34,23 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
                 .forEach(
                         (node, member) -> {
                             String url = member.clients().get(head);
-                            if (node != self && url != null && joined.get().isServing(node)) {
+                            if (node != self && url != null && isListed(joined.get(), node)) {
                                 found.put(node, AdvertisedAddress.of(url, member.address()));
                             }
                         });
         return found;
+    }
+
+    /// An isolated node cannot tell which nodes are up. It lists all, because a client forgets the
+    /// brokers that a response omits, and would be left with this one.
+    private static boolean isListed(ClusterManager joined, int node) {
+        return joined.hasStarted(node)
+                ? joined.outages().outageOf(node).allowsLeading()
+                : joined.outages().isIsolated();
+    }
+
+    boolean isServing(int node) {
+        return cluster.get().map(joined -> joined.isServing(node)).orElse(false);
     }
 
     /// Returns the ids of all nodes, including this one.

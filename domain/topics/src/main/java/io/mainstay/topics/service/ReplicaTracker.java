@@ -87,6 +87,11 @@ final class ReplicaTracker implements ReplicationStatus {
         return brokers.isReachable(node);
     }
 
+    @Override
+    public boolean isServing(int node) {
+        return brokers.isServing(node);
+    }
+
     @Nullable GroupState stateOf(TopicView topic, int partition) {
         return topic.hasPartition(partition)
                 ? directory.group(topic.raftGroups().get(partition))
@@ -192,7 +197,7 @@ final class ReplicaTracker implements ReplicationStatus {
     @Override
     public int factor(TopicView topic) {
         DataGroup intent = intentOf(topic, 0);
-        return intent == null ? DataGroups.DEFAULT_FACTOR : intent.factor();
+        return intent == null ? DataGroups.DEFAULT_FACTOR : intent.currentFactor();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.head.base;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -138,6 +139,13 @@ public interface HeadFactory {
     /// Returns whether applications load their configuration from this head. They take a missing
     /// document for an empty one, so it opens only after a migration plan is applied.
     default boolean servesConfiguration() {
+        return false;
+    }
+
+    /// Returns whether the head is of use to its clients while the node has an outage. If not, the
+    /// servers for binary protocols and gRPC close its connections, and accept none. HTTP clients stay:
+    /// they get an error for each request, and try their next address.
+    default boolean keepsClientsDuring(NodeOutage outage) {
         return false;
     }
 

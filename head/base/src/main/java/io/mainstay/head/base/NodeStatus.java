@@ -1,5 +1,6 @@
 package io.mainstay.head.base;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
 import io.mainstay.head.base.status.ProblemJson;
@@ -34,7 +35,12 @@ public interface NodeStatus {
     boolean isReady();
 
     /// Returns whether the node has started and its journal accepts writes, with or without a quorum.
+    /// False if it cannot serve while another node is known to.
     boolean isLocallyReady();
+
+    default NodeOutage outage() {
+        return NodeOutage.NONE;
+    }
 
     /// All metrics in Prometheus' text format.
     ///

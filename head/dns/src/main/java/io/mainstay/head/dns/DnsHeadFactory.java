@@ -1,5 +1,6 @@
 package io.mainstay.head.dns;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
@@ -122,6 +123,12 @@ public final class DnsHeadFactory implements HeadFactory {
                 values.text(DOMAIN).toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""),
                 values.text(ConsulInstance.DATACENTER.key()).toLowerCase(Locale.ROOT),
                 values.list(NAMESPACES));
+    }
+
+    /// Serves the last known registry.
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
+        return true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -113,6 +114,12 @@ public final class GatewayHeadFactory implements HeadFactory {
 
     @Override
     public boolean toleratesPortConflict() {
+        return true;
+    }
+
+    /// Routes and upstreams need no other node.
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
         return true;
     }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Serves the service registry's gRPC streaming protocol. Stop it before the registry.
 public final class GrpcHead implements Head {
@@ -67,6 +68,7 @@ public final class GrpcHead implements Head {
             RegistrySessionManager sessions,
             PushEngine push,
             ClientBalancer balancer,
+            BooleanSupplier isIsolated,
             Authenticator authenticator,
             Platform platform,
             ProtocolTraffic traffic,
@@ -98,6 +100,8 @@ public final class GrpcHead implements Head {
                 };
         StreamRedirector redirector =
                 new StreamRedirector(platform.clock(), balancer, openStreams.all());
+        StreamFailover failover =
+                new StreamFailover(platform.clock(), isIsolated, openStreams.all());
         Handle ticker =
                 platform.threads()
                         .every(
@@ -109,6 +113,7 @@ public final class GrpcHead implements Head {
                                     openStreams.tick();
                                     sessions.tick();
                                     redirector.tick();
+                                    failover.tick();
                                     return sessions.count() > 0;
                                 });
         GrpcHead head =

@@ -3,6 +3,7 @@ package io.mainstay.head.grpc;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.Head;
@@ -11,6 +12,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
+import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsSettings;
@@ -62,9 +64,16 @@ public final class GrpcHeadFactory implements HeadFactory {
         return true;
     }
 
+    /// Without a majority, it serves its last registry to clients that find no better node, see [StreamFailover].
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
+        return outage == NodeOutage.NO_MAJORITY;
+    }
+
     @Override
     public Head start(HeadContext context) throws IOException {
         var services = context.services();
+        NodeStatus node = services.get(NodeStatus.class);
         ServiceRegistry registry = services.get(ServiceRegistry.class);
         RegistrySessionManager sessions =
                 new RegistrySessionManager(
@@ -87,6 +96,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         sessions,
                         services.get(PushEngine.class),
                         services.get(ClientBalancer.class),
+                        () -> node.outage() == NodeOutage.NO_MAJORITY,
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform(),
                         context.traffic("grpc"),

@@ -423,6 +423,16 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                 + (session instanceof RegistrySession current ? current.instanceCount() : 0);
     }
 
+    String clientId() {
+        return session instanceof RegistrySession current ? current.clientId() : "";
+    }
+
+    void closeAsIsolated() {
+        close(
+                Status.UNAVAILABLE.withDescription(
+                        "This node cannot reach a majority of its cluster; try another node."));
+    }
+
     /// Sends a Redirect frame, and returns `false` if the client cannot move now.
     boolean redirect(byte[] frame) {
         RegistrySession current = followsRedirects ? session : null;

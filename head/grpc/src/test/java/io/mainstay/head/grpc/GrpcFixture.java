@@ -96,6 +96,7 @@ final class GrpcFixture implements AutoCloseable {
                                 () -> -1,
                                 () -> false,
                                 _ -> Optional.empty()),
+                        () -> false,
                         new AccessAuthenticator(access, false),
                         platform,
                         ProtocolTraffic.untracked("grpc"));

@@ -71,11 +71,11 @@ paths:
       parameters:
         - name: local
           in: query
-          description: Also succeeds without a quorum, when the node still serves the registry and the gateway.
+          description: Also succeeds without a quorum, when the node still serves the registry and the gateway, unless another node is known to serve all clients.
           schema: { type: boolean, default: false }
       responses:
         "200":
-          description: Every raft group has a leader and the journal accepts writes.
+          description: Every raft group has a leader, the journal accepts writes, and the node can serve what the others can.
           content: { text/plain: { schema: { type: string } } }
         "503":
           description: The node is not ready yet, or is no longer ready.
@@ -5406,7 +5406,7 @@ components:
         node: { type: integer }
         name: { type: string }
         state: { enum: [up, away] }
-        impairments: { type: array, items: { enum: [disk-low, memory-low, slow] }, description: Conditions that keep the node from leading any raft group that a healthier node can lead. }
+        impairments: { type: array, items: { enum: [disk-low, memory-low, slow, partitioned] }, description: Conditions that keep the node from leading any raft group that a healthier node can lead. }
         leads: { type: integer, description: Number of raft groups that the node leads. }
         copies: { type: boolean, description: Whether the node has replicas of the data groups. }
         queueVotes: { type: integer, description: Number of data groups in which the node is a voter. }

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -125,6 +126,12 @@ public final class KafkaHeadFactory implements HeadFactory {
     @Override
     public boolean toleratesPortConflict() {
         return true;
+    }
+
+    /// Clients go to the leader of each partition, and one with a single replica has no other.
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
+        return outage.allowsLeading();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -89,6 +90,12 @@ public final class NacosHeadFactory implements HeadFactory {
     @Override
     public boolean servesConfiguration() {
         return true;
+    }
+
+    /// Without a majority, it serves its last documents and redirects running clients.
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
+        return outage == NodeOutage.NO_MAJORITY;
     }
 
     @Override

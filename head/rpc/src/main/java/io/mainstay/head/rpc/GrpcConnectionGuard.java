@@ -103,7 +103,8 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
                         GrpcBudget.CONNECTION_BYTES + (isTls ? ProtocolTraffic.TLS_BYTES : 0));
         context.channel().closeFuture().addListener(_ -> traffic.onClosed());
         GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context, traffic);
-        if (!(context.channel().localAddress() instanceof InetSocketAddress local)
+        if (protocol.isRejecting()
+                || !(context.channel().localAddress() instanceof InetSocketAddress local)
                 || !budget.anonymousConnections().admit(opened, local.getPort(), isTls)
                 || !budget.connections()
                         .admit(opened, local.getPort(), isTls, protocol.hasMemoryForConnection())) {

@@ -118,6 +118,7 @@ public final class GrpcServer implements Head {
                         Epoll.isAvailable()
                                 ? EpollIoHandler.newFactory()
                                 : NioIoHandler.newFactory());
+        traffic.addDisconnector(sockets::disconnectAll);
     }
 
     /// Opens one of the node's ports if it is enabled. Closes all ports if that fails.

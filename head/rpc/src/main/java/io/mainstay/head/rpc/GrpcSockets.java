@@ -17,7 +17,12 @@ final class GrpcSockets {
         context.channel().closeFuture().addListener(_ -> open.remove(context));
     }
 
-    /// Closes the sockets without resetting their streams, and waits until they are closed.
+    /// Closes the sockets without resetting their streams.
+    void disconnectAll() {
+        open.forEach(ChannelHandlerContext::close);
+    }
+
+    /// Like [#disconnectAll], and waits until they are closed.
     void closeAll(long timeoutSeconds) throws InterruptedException {
         ChannelHandlerContext[] all = open.toArray(ChannelHandlerContext[]::new);
         CountDownLatch closed = new CountDownLatch(all.length);

@@ -132,6 +132,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                                 new DefaultThreadFactory("mainstay-" + name, true)),
                         new EventLoopChooser(initialLoops, open::size),
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        traffic.addDisconnector(() -> open.keySet().forEach(Channel::close));
     }
 
     /// Starts listening, and returns once clients can be served. Not thread-safe.
@@ -265,6 +266,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             SocketChannel channel,
             @Nullable Function<ByteBufAllocator, ChannelHandler> tls,
             Supplier<C> connectionFactory) {
+        if (traffic.isRejecting()) {
+            channel.close();
+            return;
+        }
         if (closing || open.size() >= limits.maxSockets()) {
             rejectedAtLimit.incrementAndGet();
 

@@ -2,6 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.Check;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -211,6 +212,12 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     @Override
     public void prepare(HeadContext context) {
         ZnodeAnnouncer.register(context.services());
+    }
+
+    /// Without a majority, read-only clients stay and the others are disconnected.
+    @Override
+    public boolean keepsClientsDuring(NodeOutage outage) {
+        return outage == NodeOutage.NO_MAJORITY;
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.mainstay.common.memory.PoolKind;
 import org.jspecify.annotations.Nullable;
 
 import java.net.SocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts the traffic of one protocol on this node, over all its ports. Thread-safe.
@@ -33,6 +35,8 @@ public final class ProtocolTraffic {
     private final String name;
     private final AtomicLong opened = new AtomicLong();
     private final AtomicLong connections = new AtomicLong();
+    private final List<Runnable> disconnectors = new CopyOnWriteArrayList<>();
+    private volatile boolean isRejecting;
 
     ProtocolTraffic(TrafficMonitor monitor, String name) {
         this.monitor = monitor;
@@ -57,6 +61,23 @@ public final class ProtocolTraffic {
     /// Returns this protocol's part of a pool that all protocols share.
     public MemoryPool pool(PoolKind kind) {
         return monitor.memory.pool(kind).partOf(name);
+    }
+
+    /// Whether clients must use another node, see [TrafficMonitor#rejectClientsOf].
+    public boolean isRejecting() {
+        return isRejecting;
+    }
+
+    /// Adds a task that closes all connections of a server while this protocol [#isRejecting]. It must not block.
+    public void addDisconnector(Runnable task) {
+        disconnectors.add(task);
+    }
+
+    void setRejecting(boolean rejects) {
+        isRejecting = rejects;
+        if (rejects) {
+            disconnectors.forEach(Runnable::run);
+        }
     }
 
     public boolean hasMemoryForConnection() {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -110,6 +111,16 @@ public final class TrafficMonitor {
                     onNewProtocol.accept(created);
                     return created;
                 });
+    }
+
+    /// Closes the connections of these protocols, and rejects new ones until a call omits them. Repeat
+    /// the call, since a connection may be accepted during it.
+    public void rejectClientsOf(Set<String> names) {
+        List<ProtocolTraffic> all;
+        synchronized (this) {
+            all = List.copyOf(protocols.values());
+        }
+        all.forEach(protocol -> protocol.setRejecting(names.contains(protocol.name())));
     }
 
     ClientTraffic add(

@@ -8,6 +8,7 @@ import io.mainstay.head.rocketmq.remoting.RouteTable;
 import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.RocketMqNames;
+import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSession;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.namespace.TopicNamespace;
@@ -37,7 +38,9 @@ record BrokerRegistration(String brokerName, Map<String, Object> topics) {
                         "This node cannot reach a majority of the cluster");
             }
             boolean isLowest =
-                    store.remoteEndpoints(RouteTable.BROKER_PORT).headMap(store.nodeId()).isEmpty();
+                    Broker.servingEndpoints(store, RouteTable.BROKER_PORT)
+                            .headMap(store.nodeId())
+                            .isEmpty();
             int permission =
                     (isLowest ? MetadataCodec.READ : 0) | (acceptsSends ? MetadataCodec.WRITE : 0);
             // These also keep the table from having a single topic, which name servers reject.
