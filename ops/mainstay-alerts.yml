@@ -166,7 +166,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} transactions on {{ $labels.instance }} are parked and need an operator"
-          description: "A service was unresponsive for so long that retries have stopped. List the transactions with 'mainstay transaction list --parked', and resume them with 'mainstay transaction retry --all'."
+          description: "List them with 'mainstay transaction list --parked'. If a service was unresponsive until retries stopped, run 'mainstay transaction retry --all'. After a restore, run 'mainstay transaction resolve'."
       - alert: MainstayTransactionsStuck
         expr: sum(mainstay_transactions_stuck) > 0
         for: 2m
@@ -266,7 +266,7 @@ groups:
           description: "Delete unused consumer groups, or raise metrics.max-series."
       # Every problem that has no alert of its own.
       - alert: MainstayProblem
-        expr: max by (code) (mainstay_problem{code!~"backup-failed|circuit-breaker-open|clocks-differ|consumer-lag-growing|data-lost|documents-near-limit|groups-offline|link-certificate-ends|no-majority|node-away|node-impaired|outgoing-calls-paused|queue-backlog-growing|transactions-parked|transactions-stuck|under-replicated|znodes-near-limit"}) == 1
+        expr: max by (code) (mainstay_problem{code!~"backup-failed|circuit-breaker-open|clocks-differ|consumer-lag-growing|data-lost|documents-near-limit|groups-offline|link-certificate-ends|no-majority|node-away|node-impaired|outgoing-calls-paused|queue-backlog-growing|transactions-in-doubt|transactions-parked|transactions-stuck|under-replicated|znodes-near-limit"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -102,6 +102,8 @@ const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
   "consumer-lag-growing": [t("Consumer groups"), link("topics", "groups")],
   "circuit-breaker-open": [t("All routes"), link("routes")],
   "transactions-stuck": [t("All transactions"), link("transactions")],
+  "jobs-parked": [t("All jobs"), link("jobs")],
+  "transactions-in-doubt": [t("All transactions"), link("transactions")],
   "transactions-parked": [t("All transactions"), link("transactions")],
   "queue-backlog-growing": [t("Longest queues"), linkWithParams({ sort: "ready", reverse: "true" }, "queues")],
   "documents-near-limit": [t("Largest documents"), linkWithParams({ sort: "bytes", reverse: "true" }, "documents")],

@@ -24,7 +24,10 @@ export function Jobs({ name }: { name: string }) {
 
 const schedule = (job: Job) => <><code><Text value={job.schedule} /></code><small class="below"><Text value={job.zone} /></small></>;
 
-function nextRun({ next }: Job) {
+function nextRun({ next, parked }: Job) {
+  if (parked) {
+    return <span class="status bad">{t("parked by a restore")}</span>;
+  }
   return next === null ? <span class="faint">{t("none")}</span> : <>{dateTime(Date.parse(next))}<small class="below">{t("in {duration}", { duration: ago(Date.parse(next) - Date.now()) })}</small></>;
 }
 
@@ -59,7 +62,7 @@ function List() {
 }
 
 function JobPage({ name }: { name: string }) {
-  const [openDialog, setOpenDialog] = useState<"" | "edit" | "delete">("");
+  const [openDialog, setOpenDialog] = useState<"" | "edit" | "delete" | "run" | "skip">("");
   const { value, problem } = usePolled("job " + name, () => Promise.all([jobApi.find(name), jobApi.runs(name)]), 0, POLL_INTERVAL_MS);
   const job = value?.[0];
   const runs = value?.[1] ?? [];
@@ -73,6 +76,8 @@ function JobPage({ name }: { name: string }) {
       <ResourceHeading name={name} up={linkBack("jobs")} upLabel={t("All jobs")}>
         {job !== undefined && live.canWrite && (
           <>
+            {job.parked && <button type="button" onClick={() => setOpenDialog("run")}>{t("Run…")}</button>}
+            {job.parked && <button type="button" onClick={() => setOpenDialog("skip")}>{t("Skip…")}</button>}
             <button type="button" onClick={() => setOpenDialog("edit")}>{t("Edit…")}</button>
             <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>{t("Delete…")}</button>
           </>
@@ -86,6 +91,11 @@ function JobPage({ name }: { name: string }) {
           <h2>{t("Recent runs")}</h2>
           {runs.length === 0 ? <p class="panel notice">{t("No recent runs.")}</p> : <TransactionRows items={runs} />}
           {openDialog === "edit" && <JobDialog job={job} close={close} />}
+          {(openDialog === "run" || openDialog === "skip") && (
+            <Dialog title={t("Resolve job {name}", { name: plainText(name) })} action={openDialog === "run" ? t("Run") : t("Skip")} danger close={close} run={() => jobApi.resolve(openDialog, name)}>
+              <p>{t("It may have run after the backup. Look that up in your service first.")}</p>
+            </Dialog>
+          )}
           {openDialog === "delete" && (
             <Dialog title={t("Delete job {name}", { name: plainText(name) })} action={t("Delete")} danger close={close} run={remove}>
               <p>{t("It will not run again. A run that has started continues.")}</p>

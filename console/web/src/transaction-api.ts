@@ -1,5 +1,6 @@
 import { type ListQuery, type Page, call, items, listQuery, name } from "./api/call";
 import type * as schema from "./api/schema";
+import { InputError } from "./dialog";
 
 export type Transaction = schema.TransactionRow;
 export type Call = schema.BranchCall;
@@ -9,6 +10,14 @@ export type TransactionDetails = schema.Transaction;
 export type State = "" | "open" | "held_up" | "parked" | "failed";
 
 const path = (gid: string, what = "") => "transactions/" + encodeURIComponent(gid) + what;
+
+/** Resolves what a restore has parked, and fails with the first that stays unresolved. */
+async function resolve(resource: string, body: object) {
+  const [first] = (await call<schema.Resolution>("POST", resource + "/resolve", body)).unresolved;
+  if (first !== undefined) {
+    throw new InputError(`${first.name}: ${first.reason}`);
+  }
+}
 
 export const transactionApi = {
   /** Lists up to 100 transactions, newest first. */
@@ -21,6 +30,7 @@ export const transactionApi = {
   retry: (gid: string) => call<TransactionDetails>("POST", path(gid, "/retry"), {}),
   compensate: (gid: string, reason: string) => call<TransactionDetails>("POST", path(gid, "/compensate"), { reason }),
   skip: (gid: string, branch: string, reason: string) => call<TransactionDetails>("POST", path(gid, "/skip"), { branch, reason }),
+  resolve: (action: string, names: string[], reason: string) => resolve("transactions", { action, names, reason }),
 };
 
 export const hasEnded = (each: Transaction) => each.status === "succeeded" || each.status === "failed";
@@ -33,6 +43,7 @@ export const jobApi = {
   find: async (job: string) => (await items<schema.Job>("jobs?name=" + name(job))).find((each) => each.name === job),
   put: (job: string, body: Pick<schema.Job, "schedule" | "zone" | "target" | "payload">) => call<unknown>("PUT", "jobs/" + name(job), body),
   remove: (job: string) => call<unknown>("DELETE", "jobs/" + name(job)),
+  resolve: (action: "run" | "skip", job: string) => resolve("jobs", { action, names: [job] }),
   runs: async (job: string) => (await items<Transaction>(`transactions?search=job-${name(job)}-`)).filter((each) => isRunOf(job, each)),
   stalledRuns: () => items<Transaction>("transactions?state=held_up&search=job-&limit=1000"),
 };

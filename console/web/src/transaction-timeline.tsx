@@ -74,7 +74,7 @@ function CallRows({ of, history, skip, call, endMs }: Props & { call: Call; endM
   const [label, tone] = STATES[call.state];
   const attempts = history.attempts.filter((each) => each.branch === call.branch && each.op === call.op);
   const payload = history.payloads?.find((each) => each.branch === call.branch);
-  const isActive = of.status === (call.op === "check" ? "prepared" : isRollback(call) ? "aborting" : "submitted");
+  const isActive = !of.inDoubt && of.status === (call.op === "check" ? "prepared" : isRollback(call) ? "aborting" : "submitted");
   // An operator's retry resets `firstMs`.
   const startMs = Math.min(call.firstMs ?? call.endedMs ?? endMs, attempts[0]?.atMs ?? Infinity);
   const untilMs = call.endedMs ?? (isActive || call.state === "called" ? endMs : (attempts.at(-1)?.atMs ?? startMs));

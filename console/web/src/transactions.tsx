@@ -21,6 +21,9 @@ const MODES = { saga: t("saga"), tcc: "TCC", xa: "XA", at: "AT", message: t("mes
  * Returns a transaction's status label, and the CSS classes that show whether it needs attention.
  */
 function statusOf(each: Transaction): [label: string, statusClass: string] {
+  if (each.inDoubt) {
+    return [t("parked by a restore"), "status bad"];
+  }
   if (each.parked) {
     return [t("parked, needs an operator"), "status bad"];
   }
@@ -78,13 +81,44 @@ function List() {
                 : t("No transaction ID, address or note matches the search.")}
           </p>
         ) : (
-          <TransactionRows items={value.items} />
+          <>
+            <Resolve of={value.items} />
+            <TransactionRows items={value.items} />
+          </>
         ))}
       {(after !== "" || value?.next !== undefined) && (
         <nav class="pager" aria-label={t("Pagination")}>
           <button type="button" disabled={after === ""} onClick={() => setViewParams({ after: "" }, true)}>{t("Newest")}</button>
           <button type="button" disabled={value?.next === undefined} onClick={() => setViewParams({ after: value?.next ?? "" }, true)}>{t("Older")}</button>
         </nav>
+      )}
+    </>
+  );
+}
+
+/** Offers to commit or roll back those of the shown transactions that a restore has parked. */
+function Resolve({ of }: { of: Transaction[] }) {
+  const [open, setOpen] = useState<{ commits: boolean; gids: string[] } | null>(null);
+  const gids = of.filter((each) => each.inDoubt).map((each) => each.gid);
+  return (
+    <>
+      {live.canWrite && gids.length > 0 && (
+        <div class="buttons mending">
+          <button type="button" onClick={() => setOpen({ commits: true, gids })}>{t("Commit parked…")}</button>
+          <button type="button" class="danger" onClick={() => setOpen({ commits: false, gids })}>{t("Roll back parked…")}</button>
+        </div>
+      )}
+      {open !== null && (
+        <Dialog
+          title={t("Transactions parked by a restore: {count}", { count: count(open.gids.length) })}
+          action={open.commits ? t("Commit") : t("Roll back")}
+          danger
+          close={() => setOpen(null)}
+          run={(fields) => transactionApi.resolve(open.commits ? "commit" : "compensate", open.gids, textOf(fields, "reason"))}
+        >
+          <p>{t("They may have ended after the backup. Look up their outcomes in your services first.")}</p>
+          <Field label={t("Reason")} name="reason" required />
+        </Dialog>
       )}
     </>
   );
@@ -151,7 +185,7 @@ function TransactionPage({ gid }: { gid: string }) {
       {value !== undefined && (
         <>
           <Summary of={value} />
-          <Actions of={value} changed={changed} />
+          {value.inDoubt ? <Resolve of={[value]} /> : <Actions of={value} changed={changed} />}
           <Timeline of={value} history={found![1]} skip={setSkipped} />
           <OperatorActions of={value} />
         </>
@@ -257,7 +291,7 @@ function OperatorActions({ of }: { of: TransactionDetails }) {
               <tr key={at}>
                 <th scope="row">{dateTime(act.atMs)}</th>
                 <td class="name">
-                  <Text value={act.user || t("anonymous")} />
+                  {act.what !== "park" && act.what !== "resume" && <Text value={act.user || t("anonymous")} />}
                 </td>
                 <td>{fromNode(act.what)}</td>
                 <td class="name">

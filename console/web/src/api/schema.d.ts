@@ -2173,6 +2173,24 @@ export interface Job {
    */
   last: string | null;
   lastTransaction: string;
+  /**
+   * Whether it waits for an operator, because it may have run after a restored backup.
+   */
+  parked: boolean;
+}
+/**
+ * The result of resolving parked transactions or jobs.
+ */
+export interface Resolution {
+  resolved: string[];
+  unresolved: Unresolved[];
+}
+/**
+ * A transaction or job whose resolution was rejected, or has an unknown result.
+ */
+export interface Unresolved {
+  name: string;
+  reason: string;
 }
 /**
  * A difference between the transaction log and the state that a service reported.
@@ -2201,9 +2219,13 @@ export interface TransactionRow {
    */
   heldUp: boolean;
   /**
-   * Whether retries have stopped, so that an operator must act.
+   * Whether an operator must act, because retries have stopped or it is in doubt.
    */
   parked: boolean;
+  /**
+   * Whether a restore has parked it, because it was undecided in the backup.
+   */
+  inDoubt: boolean;
   /**
    * Whether an operator ended it without calls to its remaining branches.
    */

@@ -63,7 +63,7 @@ class PausedBackupCopyTest {
                                     backUpOpenSagaAndJob(url),
                                     "--data",
                                     copy.resolve("data").toString()))
-                    .contains("resumes 1 open transactions and 1 jobs", "--pause-outgoing-calls");
+                    .contains("1 open transactions and 1 jobs", "--pause-outgoing-calls");
 
             try (NodeProcess paused = NodeProcess.start(copy, "--pause-outgoing-calls")) {
                 calls.clear();
@@ -81,6 +81,15 @@ class PausedBackupCopyTest {
                         .contains("outgoing-calls-paused");
             }
             try (TestNode resumed = EmbeddedNode.start(copy)) {
+                run(
+                        "transaction",
+                        "resolve",
+                        "commit",
+                        "open",
+                        "--reason",
+                        "test",
+                        "--server",
+                        resumed.httpUrl());
                 Conditions.await(
                         "all calls",
                         TIMEOUT,

@@ -61,12 +61,14 @@ public final class JobCli extends CommandGroup {
                         "zone",
                         "target",
                         "next",
+                        "parked",
                         "last",
                         "transaction=lastTransaction"),
                 JOB.show("Shows one job.", "job show nightly-report"),
                 create(),
                 update(),
                 set(),
+                Subcommand.of(ResolveJobsCommand.class),
                 JOB.delete(
                                 "Removes a job. A run in progress continues.",
                                 "job delete nightly-report")

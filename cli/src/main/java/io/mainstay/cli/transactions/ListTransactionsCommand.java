@@ -99,6 +99,9 @@ final class ListTransactionsCommand extends AdminCommand {
         if (Boolean.TRUE.equals(CliJson.member(transaction, "stopped"))) {
             return status + ", stopped";
         }
+        if (Boolean.TRUE.equals(CliJson.member(transaction, "inDoubt"))) {
+            return status + ", parked by a restore";
+        }
         return Boolean.TRUE.equals(CliJson.member(transaction, "parked"))
                 ? status + ", parked"
                 : status;

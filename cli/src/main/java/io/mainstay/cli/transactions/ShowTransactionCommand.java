@@ -77,7 +77,9 @@ final class ShowTransactionCommand extends AdminCommand {
             table.row(
                     null,
                     CliJson.member(action, "what"),
-                    "by " + CliJson.member(action, "user"),
+                    "".equals(CliJson.member(action, "user"))
+                            ? null
+                            : "by " + CliJson.member(action, "user"),
                     null,
                     time(CliJson.member(action, "atMs")),
                     null,

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
     ShowTransactionCommand.class,
     RetryTransactionCommand.class,
     CompensateTransactionCommand.class,
+    ResolveTransactionsCommand.class,
     SkipBranchCommand.class,
     StopTransactionCommand.class,
     ListDiscrepanciesCommand.class

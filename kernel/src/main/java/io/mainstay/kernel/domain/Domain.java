@@ -3,6 +3,7 @@ package io.mainstay.kernel.domain;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
@@ -40,11 +41,21 @@ public interface Domain extends AutoCloseable {
     /// @throws IOException with a user-facing message
     void start(RaftGroups groups) throws IOException, InterruptedException;
 
+    /// Adds the commands that a raft group applies once it has lost its latest changes, in a restore or
+    /// a recovery. They precede [#start], and so every timer and request. Called for each restored
+    /// group, also in a restore in parts; they may be applied again after a crash.
+    default void addRestoreCommands(GroupInfo group, Proposal entry) {}
+
     /// Runs after [#start] and before any client is served, if the data directory has lost its
-    /// latest changes in a restore or a recovery. Ensures that tokens and ids are not issued twice.
-    /// Durable on return; runs again after a crash. In a restore in parts it runs only on the first node,
-    /// which has the groups that are not placed, and the first data group.
-    default void afterRestore() throws IOException, InterruptedException {}
+    /// latest changes in a restore or a recovery. Durable on return; runs again after a crash. In a
+    /// restore in parts it runs only on the first node, which has the groups that are not placed, and
+    /// the first data group.
+    ///
+    /// Clients and services keep running, and remember the lost changes. No outcome may be reversed,
+    /// and no number may go back unnoticed. So the comment of each implementation states what happens
+    /// to the domain's numbers, timers and outcomes, even if it has nothing to do. The table in
+    /// `docs/operations/backup.md` says the same to users.
+    void afterRestore() throws IOException, InterruptedException;
 
     /// Runs after [#start] and before any client is served, on the node that has just bootstrapped a new cluster. Sets the defaults that would break an upgraded one.
     default void afterBootstrap() throws IOException {}

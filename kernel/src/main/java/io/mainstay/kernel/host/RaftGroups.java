@@ -269,13 +269,6 @@ public final class RaftGroups implements AutoCloseable {
         SnapshotLoadPolicy.requireLoaded(hosted());
     }
 
-    /// Gives the data directory of a standalone node a new cluster id. Its content was restored
-    /// from a backup, and clients must not mistake its offsets and revisions for later ones. See
-    /// [io.mainstay.kernel.recovery.ForceNewCluster] for a node that had peers.
-    public static void assignNewClusterId(Platform platform) throws IOException {
-        NodeIdentity.read(platform.disk()).withNewClusterId(platform).write(platform.disk());
-    }
-
     /// Returns the id that identifies the cluster for the lifetime of its data. Offsets and
     /// revisions are meaningless in another cluster.
     public String clusterId() {

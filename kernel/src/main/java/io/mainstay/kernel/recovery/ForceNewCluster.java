@@ -15,6 +15,7 @@ import io.mainstay.kernel.group.engine.DirectoryUpgrade;
 import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.engine.RestoredTerm;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
@@ -48,8 +49,8 @@ import java.util.TreeMap;
 ///
 /// ```
 /// identity   gets a new cluster id, so that nodes of the old cluster reject this one
-/// journal    each group's log gets a control record with the new voter set;
-///            a data group without a replica here starts empty
+/// journal    each group's log gets a control record with the new voter set, and a
+///            RestoredTerm; a data group without a replica here starts empty
 /// ```
 /// A crash between the steps leaves a node that waits forever for the old voters; running the
 /// procedure again completes it. Entries that only this replica had received become committed.
@@ -212,6 +213,23 @@ public final class ForceNewCluster {
         journal.sync();
     }
 
+    /// Like [#run], for the directory of a node that had no peers.
+    public static void runStandalone(Platform platform, Journal journal) throws IOException {
+        NodeIdentity identity = NodeIdentity.read(platform.disk());
+        // The formats that need an upgrade have no topics, and lack some of today's groups.
+        if (!DirectoryUpgrade.isRequired(identity)) {
+            ForceNewCluster directory = new ForceNewCluster(platform, journal);
+            directory.storageByGroup.values().forEach(directory::raiseTerm);
+            journal.flush();
+            journal.sync();
+        }
+        identity.withNewClusterId(platform).write(platform.disk());
+    }
+
+    private void raiseTerm(GroupStorage group) {
+        group.raiseTerm(RestoredTerm.at(platform.clock().wallMs()));
+    }
+
     /// Makes the directory's node the sole voter of its placed groups only. Durable on return.
     static void takeOverPlacedGroups(Platform platform, Journal journal) throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
@@ -266,6 +284,7 @@ public final class ForceNewCluster {
 
     private void makeSoleVoter(GroupStorage group, NodeIdentity self) throws IOException {
         InitialVoters soleVoter = InitialVoters.soleVoter(self);
+        raiseTerm(group);
         JournalRaftLog log = group.log();
         log.truncateToLatestSnapshot();
         long end = log.endOffset().offset();

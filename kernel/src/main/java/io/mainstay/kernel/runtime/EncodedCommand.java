@@ -3,6 +3,8 @@ package io.mainstay.kernel.runtime;
 import io.mainstay.common.Check;
 import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 
 import java.nio.ByteBuffer;
 
@@ -20,6 +22,11 @@ public record EncodedCommand(int level, ByteBuffer bytes, boolean freesSpace) {
                 "%s has no format level: add @Since",
                 command.getClass());
         return new EncodedCommand(level, codec.encode(command), freesSpace);
+    }
+
+    /// Adds this command to a log entry.
+    public void addTo(Proposal entry, MachineId machine) {
+        entry.add(machine, level, bytes);
     }
 
     /// Decodes a command of the log. Fails a check if the bytes are not exactly one command.

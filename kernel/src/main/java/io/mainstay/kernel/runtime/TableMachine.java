@@ -42,6 +42,11 @@ public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
         return values.get(name);
     }
 
+    /// Returns a copy of the values, with the changes that are not published yet.
+    protected final List<V> applied() {
+        return List.copyOf(values.values());
+    }
+
     protected final int size() {
         return values.size();
     }

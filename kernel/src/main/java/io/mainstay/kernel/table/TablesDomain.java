@@ -42,6 +42,10 @@ public final class TablesDomain implements Domain {
                 .register(Tables.class, new TableService(groups.meta(), machine, barrier));
     }
 
+    /// Rows are those of the backup. The domain that declares a table states what follows from that.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         // The runtime stops the barrier's timer.

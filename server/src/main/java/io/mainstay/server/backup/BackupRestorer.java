@@ -10,7 +10,6 @@ import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
-import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -286,12 +285,16 @@ public final class BackupRestorer {
         if (share != null) {
             preparePart(share);
         } else if (header.singleVoter()) {
-            RaftGroups.assignNewClusterId(platform);
+            try (SegmentedJournal restored = openJournal()) {
+                ForceNewCluster.runStandalone(platform, restored);
+            }
         } else {
             forceNewCluster();
         }
         if (includes(GroupKind.META.id(1))) {
             RestoreMarker.write(disk);
+        } else {
+            RestoreMarker.writeForPart(disk);
         }
         NewDirectoryMarker.write(disk);
         disk.delete(UNFINISHED_MARKER);

@@ -174,7 +174,7 @@ public final class RestoreCommand implements Callable<Integer> {
                         : "Start this node with the command that 'mainstay cluster invite' prints at the node with part 1.";
         print(
                 fields,
-                "%s now contains %s.%n%s%nOpen transactions and jobs then call your real services, unless every node has --pause-outgoing-calls."
+                "%s now contains %s.%n%s%nUndecided transactions and due one-time jobs are parked: see 'mainstay status'. The others then call your real services, unless every node has --pause-outgoing-calls."
                         .formatted(config.dataDir(), describe(share), next));
     }
 
@@ -288,7 +288,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (contents.openTransactions() == 0 && contents.jobs() == 0) {
             return "";
         }
-        return ("%nStarting the node resumes %,d open transactions and %,d jobs, which call your real services."
+        return ("%nIt has %,d open transactions and %,d jobs. Undecided transactions and due one-time jobs are parked: see 'mainstay status'. The others call your real services once the node starts."
                         + " If the original node is still running, or to inspect the data first:%n"
                         + "  mainstay start --data %s --pause-outgoing-calls")
                 .formatted(contents.openTransactions(), contents.jobs(), config.dataDir());

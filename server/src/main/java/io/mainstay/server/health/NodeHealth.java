@@ -92,6 +92,7 @@ public record NodeHealth(
                     "circuit-breaker-open",
                     "consumer-lag-growing",
                     "dead-letters-unroutable",
+                    "jobs-parked",
                     "listener-unavailable",
                     "nacos-bridge",
                     "nacos-namespace-alias",
@@ -100,6 +101,7 @@ public record NodeHealth(
                     "queue-transactions-in-doubt",
                     "redis-script-failing",
                     "stream-topic-blocked",
+                    "transactions-in-doubt",
                     "transactions-parked",
                     "transactions-stuck");
 

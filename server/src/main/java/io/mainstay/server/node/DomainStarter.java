@@ -90,7 +90,8 @@ final class DomainStarter {
                         ? Math.max(1, config.values().intValue("cluster.min-replication-factor"))
                         : 0);
         progress.step("raising the format level");
-        new FormatLevelRaiser(cluster, groups.meta(), placement, VersionCommand.version()).raise();
+        new FormatLevelRaiser(cluster, groups.meta(), placement, VersionCommand.version())
+                .raise(RestoreMarker.exists(platform.disk()));
         groups.limitFormatLevel(placement::formatLevel);
         services.register(ClusterManager.class, cluster);
         services.register(PlacementMachine.class, placement);
@@ -139,6 +140,7 @@ final class DomainStarter {
                 });
         services.get(TieredStorage.class).start(runtime);
         services.register(CommitGate.class, new CommitGate());
+        RestoreMarker.prepareGroups(platform.disk(), groups.hosted(), core.domains());
         for (Domain domain : core.domains()) {
             progress.step("starting " + domain.name());
             core.parts().add(domain);

@@ -28,10 +28,13 @@ public record FormatLevelRaiser(
 
     /// Returns once this node has applied the raise. Waits for a quorum indefinitely, like the start.
     ///
+    /// @param isRestored whether this node is alone, although `meta` may list the members of the original
     /// @throws IOException with a user-facing message, if the level is too low for a rolling upgrade
-    public void raise() throws IOException, InterruptedException {
+    public void raise(boolean isRestored) throws IOException, InterruptedException {
         int target =
-                cluster.members().byNode().size() < 2 ? FormatLevel.NEWEST : FormatLevel.MINIMUM;
+                isRestored || cluster.members().byNode().size() < 2
+                        ? FormatLevel.NEWEST
+                        : FormatLevel.MINIMUM;
         while (placement.formatLevel() < target) {
             // This node may have been down while the others were finalized.
             if (awaitCurrentLevel() && placement.formatLevel() < target) {

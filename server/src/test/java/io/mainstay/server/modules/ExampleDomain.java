@@ -61,6 +61,10 @@ public final class ExampleDomain implements Domain {
         return Map.of("visits", machine.view);
     }
 
+    /// The counter goes back, and no client remembers it.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         // There is nothing to stop.

@@ -49,6 +49,9 @@ class RemovedWhileStartingTest {
         }
 
         @Override
+        public void afterRestore() {}
+
+        @Override
         public void close() {}
     }
 

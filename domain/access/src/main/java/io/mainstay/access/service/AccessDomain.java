@@ -72,6 +72,11 @@ public final class AccessDomain implements Domain {
                         kind -> quota(context.services().get(AccessControl.class), kind));
     }
 
+    /// Users, passwords, tokens and keys are those of the backup, so a later revocation is lost. Versions
+    /// are hashes of the content, and login tokens expire by the clock.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         // The service has no threads of its own.

@@ -180,7 +180,9 @@ public final class ConfigurationDomain implements Domain {
         return member == null ? "node " + node : member.name();
     }
 
-    /// Keeps a revision from before the restore from matching another version in a compare-and-set.
+    /// Skips the lost revisions, so that none matches another version in a compare-and-set. Listeners get
+    /// the backup's content: Nacos's compare its MD5, Apollo's any other notification id, and streaming
+    /// clients the cluster id.
     @Override
     public void afterRestore() throws IOException {
         write(

@@ -237,6 +237,9 @@ public final class CoordinationDomain implements Domain {
         return bytes;
     }
 
+    /// Raises zxids, and with them fencing tokens and session ids, above the lost ones. Expires all
+    /// sessions, and moves generated ids ahead of the clock. Counters, znode versions and the numbers of
+    /// sequential znodes go back with their znodes.
     @Override
     public void afterRestore() throws IOException, InterruptedException {
         for (TreeRuntime tree : trees.values()) {

@@ -179,6 +179,11 @@ public final class GatewayDomain implements Domain {
         return fields;
     }
 
+    /// Routes and their revisions are those of the backup. An editor's later revision is rejected as a
+    /// conflict. Rate limits, quotas and breakers are in memory, and start again.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         if (documentWatcher != null) {

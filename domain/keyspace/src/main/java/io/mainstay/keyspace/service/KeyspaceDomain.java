@@ -187,6 +187,12 @@ public final class KeyspaceDomain implements Domain {
         return percent < WARNING_PERCENT ? List.of() : List.of(percent + " % used");
     }
 
+    /// Keys, counters and locks are those of the backup, as after Redis's own restore. Expiry times are
+    /// absolute, and generated stream ids follow the clock. Watches, tracked keys and subscriptions end
+    /// with their connections.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         if (started instanceof KeyspaceServer server) {

@@ -136,7 +136,8 @@ public final class KvDomain implements Domain {
         return memory;
     }
 
-    /// Keeps revisions, which clients use as fencing tokens, from being issued twice.
+    /// Skips the lost revisions, which clients use as fencing tokens, and compacts the history, so that
+    /// watchers read again. Leases get their full TTL; their ids are random.
     @Override
     public void afterRestore() throws IOException {
         CompletableFuture<Result<?>> result = new CompletableFuture<>();

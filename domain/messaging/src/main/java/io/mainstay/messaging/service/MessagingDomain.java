@@ -311,6 +311,12 @@ public final class MessagingDomain implements Domain {
         return fields;
     }
 
+    /// Messages that were settled after the backup are delivered again. Delivery tags end with their
+    /// connections, and handoff ids are random. Deduplication windows, and the offsets of streams, go back
+    /// with their messages. Delays and TTLs continue. A prepared XA branch waits for its manager.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         fanoutThread.close();

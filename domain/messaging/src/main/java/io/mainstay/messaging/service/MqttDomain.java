@@ -140,6 +140,8 @@ public final class MqttDomain implements Domain {
         services.register(MqttAdmin.class, new MqttAdminService(machines));
     }
 
+    /// Forgets which messages the sessions have claimed, because their queues may be older. The last
+    /// messages arrive again. A client whose session is lost sees that in its CONNACK.
     @Override
     public void afterRestore() throws IOException {
         if (machines.locals().stream()

@@ -58,6 +58,12 @@ public record CatalogSnapshot(
         return index % 2 != since % 2 || (index % 2 == 0 && index > since);
     }
 
+    /// Whether a client has seen a later revision of this service. At a node that is current, that
+    /// revision was lost in a restore, or is from another server.
+    public boolean isBehind(long since) {
+        return !isNamespace && index % 2 == 0 && index < since;
+    }
+
     /// Returns the index that reports a change to a client. The upper bits of a namespace's index
     /// differ between nodes, and some clients ignore a response with a lower index.
     public long indexAfter(long since) {

@@ -235,6 +235,12 @@ public final class RegistryDomain implements Domain {
         return RegistryMetrics.overview(registry);
     }
 
+    /// Leases start again, and a lost instance registers again after its next heartbeat. Revisions go
+    /// back: streaming clients notice that by the cluster id, Consul's get the lower index at once, and
+    /// Eureka's compare a hash. Nacos's pushes carry the time.
+    @Override
+    public void afterRestore() {}
+
     @Override
     public void close() {
         registry.close();

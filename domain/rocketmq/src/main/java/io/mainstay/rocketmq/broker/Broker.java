@@ -9,6 +9,7 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClockReading;
@@ -51,6 +52,7 @@ public final class Broker implements AutoCloseable {
     final BrokerScheduler scheduler;
     final OffsetCommitter offsets;
     final StoredFilters filters;
+    final LostOffsetGuard lostOffsets;
     final BrokerMetrics metrics = new BrokerMetrics();
 
     private final ClusterClock clusterClock;
@@ -81,6 +83,7 @@ public final class Broker implements AutoCloseable {
                         scheduler,
                         clock,
                         platform.memory().pool(PoolKind.ROCKETMQ_READS));
+        lostOffsets = new LostOffsetGuard(services.find(Tables.class), reader);
         writer = new MessageWriter(name -> namespaces.in(name).store(), held, scheduler, clock);
         offsets = new OffsetCommitter(name -> namespaces.in(name).groupOffsets(), scheduler, clock);
         filters = new StoredFilters(name -> namespaces.in(name).groupSettings(), clock);

@@ -34,6 +34,9 @@ public final class ConsumerOffset {
 
     private final int reader;
 
+    /// A higher offset may have been lost in a restore. Set by [#checkStart].
+    private volatile long maxPeriodicCommit = Long.MAX_VALUE;
+
     ConsumerOffset(QueueConsumer consumer, TopicView topic, int queue, QueueProgress progress) {
         this.consumer = consumer;
         this.topic = topic;
@@ -97,23 +100,59 @@ public final class ConsumerOffset {
     }
 
     /// Must precede a pull or a commit. A member may have an offset beyond the position of its filter
-    /// if it has queried without a heartbeat, or has changed its filter since.
+    /// if it has queried without a heartbeat, has changed its filter since, or has outlived a restore.
     public CompletableFuture<ConsumerOffset> checkStart() {
+        if (consumer.member == null) {
+            return checkNonMember();
+        }
         if (!progress.hasUncheckedStart(reader)
                 || !(consumer.subscriptionTo(name).orElse(null)
                         instanceof GroupMember.Subscription own)) {
             return completedFuture(this);
         }
         return position()
+                .thenComposeAsync(position -> checkMember(own, position), broker.scheduler);
+    }
+
+    private CompletableFuture<ConsumerOffset> checkMember(
+            GroupMember.Subscription own, Position position) {
+        long start = rangesAhead(position).firstOffsetFor(own.parse());
+        boolean isUncertain =
+                position.byReader().containsKey(reader)
+                        && (start < position.queried() || progress.hasOtherReader(reader));
+        // A pull consumer without a stored offset may keep its own.
+        CompletableFuture<Boolean> isSentBack =
+                isUncertain || (start == GroupOffsetStore.NONE && consumer.isPullConsumer())
+                        ? completedFuture(isUncertain)
+                        : broker.lostOffsets.predatesRestore(topic, queue, start);
+        return isSentBack.thenApplyAsync(
+                sendsBack -> {
+                    progress.onStartChecked(
+                            reader, sendsBack ? Math.max(0, start) : GroupOffsetStore.NONE);
+                    return this;
+                },
+                broker.scheduler);
+    }
+
+    /// A member that has reconnected commits before its first heartbeat.
+    private CompletableFuture<ConsumerOffset> checkNonMember() {
+        return broker.lostOffsets
+                .isRestored()
+                .thenCompose(
+                        isRestored ->
+                                isRestored
+                                        ? position().thenCompose(this::limitPeriodicCommits)
+                                        : completedFuture(this));
+    }
+
+    private CompletableFuture<ConsumerOffset> limitPeriodicCommits(Position position) {
+        return broker.lostOffsets
+                .predatesRestore(topic, queue, position.offset())
                 .thenApplyAsync(
-                        position -> {
-                            long start = rangesAhead(position).firstOffsetFor(own.parse());
-                            boolean isUncertain =
-                                    position.byReader().containsKey(reader)
-                                            && (start < position.queried()
-                                                    || progress.hasOtherReader(reader));
-                            progress.onStartChecked(
-                                    reader, isUncertain ? start : GroupOffsetStore.NONE);
+                        predates -> {
+                            if (predates) {
+                                maxPeriodicCommit = Math.max(0, position.offset());
+                            }
                             return this;
                         },
                         broker.scheduler);
@@ -204,7 +243,7 @@ public final class ConsumerOffset {
         if (consumer.memberAt(topic, queue, offset, isPeriodic) instanceof ConsumerOffset member) {
             return member.commit(offset, isPeriodic);
         }
-        if (progress.isStale(offset)) {
+        if (progress.isStale(offset) || (isPeriodic && offset > maxPeriodicCommit)) {
             return CompletableFuture.allOf();
         }
         if (progress.maySkipMessages(reader, offset)) {
@@ -264,6 +303,7 @@ public final class ConsumerOffset {
         if (consumer.memberAt(topic, queue, offset, true) instanceof ConsumerOffset member) {
             member.commitLater(offset);
         } else if (!progress.isStale(offset)
+                && offset <= maxPeriodicCommit
                 && !progress.maySkipMessages(reader, offset)
                 && commitOf(offset) instanceof Commit commit) {
             broker.offsets.add(key, commit, storedFilter());

@@ -3,10 +3,13 @@ package io.mainstay.rocketmq.service;
 import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -20,6 +23,7 @@ import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.rocketmq.admin.BrokerAdmin;
 import io.mainstay.rocketmq.admin.SubscriptionConflicts;
 import io.mainstay.rocketmq.api.NodeEndpoints;
+import io.mainstay.rocketmq.api.RestoreTime;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSettings;
 import io.mainstay.rocketmq.pop.PopConsumers;
@@ -29,9 +33,11 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Starts the [Broker] on top of the topics domain.
 public final class RocketMqDomain implements Domain {
@@ -122,6 +128,25 @@ public final class RocketMqDomain implements Domain {
     public void registerMetrics(MetricRegistry meters) {
         if (broker != null) {
             broker.registerMetrics(meters);
+        }
+    }
+
+    /// Offsets and message ids go back with their messages. Records the time, so that a running consumer is
+    /// sent back to its group's offset instead of skipping new messages. Pop receipts include the time, and
+    /// queue locks expire.
+    @Override
+    public void afterRestore() throws IOException {
+        CompletableFuture<Result<Result.Empty>> stored = new CompletableFuture<>();
+        context.services()
+                .get(Tables.class)
+                .put(
+                        RestoreTime.TABLE,
+                        new RestoreTime(RestoreTime.NAME, context.platform().clock().wallMs()),
+                        WriteCondition.ALWAYS,
+                        stored::complete);
+        if (!stored.join().isApplied()) {
+            throw new IOException(
+                    "cannot record the time of the restore: " + stored.join().message());
         }
     }
 

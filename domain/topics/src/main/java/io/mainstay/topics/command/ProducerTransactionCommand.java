@@ -82,12 +82,23 @@ public sealed interface ProducerTransactionCommand {
     @Since(FormatLevel.V0_3)
     record Complete(String name, long number) implements ProducerTransactionCommand {}
 
+    /// Fences every producer after a restore, and aborts the open transactions. A running producer
+    /// would otherwise commit a transaction of which some records are lost.
+    @Tag(10)
+    @Since(FormatLevel.V0_5)
+    record FenceAll() implements ProducerTransactionCommand {
+        @Override
+        public String name() {
+            return "";
+        }
+    }
+
     /// Whether the command is accepted even when the disk is full, because an open transaction
     /// blocks `read_committed` consumers.
     default boolean endsTransaction() {
         return switch (this) {
             case Begin _, Add _, Initialize _, Enlist _ -> false;
-            case End _, Ended _, Decide _, Expire _, Complete _ -> true;
+            case End _, Ended _, Decide _, Expire _, Complete _, FenceAll _ -> true;
         };
     }
 }

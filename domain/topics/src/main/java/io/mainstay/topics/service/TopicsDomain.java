@@ -13,6 +13,8 @@ import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
@@ -21,6 +23,7 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -36,6 +39,7 @@ import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
@@ -371,6 +375,29 @@ public final class TopicsDomain implements Domain {
     @Override
     public Map<String, Object> overview() {
         return service == null ? Map.of() : TopicStats.ofCluster(service).overview();
+    }
+
+    @Override
+    public void addRestoreCommands(GroupInfo group, Proposal entry) {
+        if (group.isData()) {
+            EncodedCommand.of(
+                            ProducerTransactionCommand.CODEC,
+                            new ProducerTransactionCommand.FenceAll(),
+                            true)
+                    .addTo(entry, MachineId.PRODUCERS);
+        }
+    }
+
+    /// Offsets go back with their records, and committed ones with them. Leader epochs are raft terms, which jump, so consumers detect the
+    /// truncation. A member of a lost generation joins again, and an idempotent producer gets a sequence
+    /// error and bumps its epoch. Transactional producers are fenced by [#addRestoreCommands], and decided
+    /// transactions complete. Delayed and half messages are pending again, and their check-backs continue.
+    @Override
+    public void afterRestore() throws InterruptedException {
+        // In a restore in parts, the other groups are not available yet.
+        if (data.partitions().locals().size() == data.partitions().dataGroups().size()) {
+            new LostOffsetRewinder(context.services().get(TopicNamespaces.class)).run();
+        }
     }
 
     @Override

@@ -122,6 +122,7 @@ public final class ProducerTransactionsMachine
                     case Expire expire -> TransactionTransitions.expire(timeMs, current, expire);
                     case Complete complete ->
                             TransactionTransitions.complete(timeMs, current, complete);
+                    case ProducerTransactionCommand.FenceAll _ -> fenceAll(timeMs);
                     case Begin begin -> LegacyTransactionTransitions.begin(timeMs, current, begin);
                     case Add add -> LegacyTransactionTransitions.add(timeMs, current, add);
                     case End end -> LegacyTransactionTransitions.end(timeMs, current, end);
@@ -132,6 +133,12 @@ public final class ProducerTransactionsMachine
             put(next);
         }
         return Applied.of(transition.reply());
+    }
+
+    private Transition fenceAll(long timeMs) {
+        producers.replaceAll((_, view) -> TransactionTransitions.fenced(timeMs, view));
+        changed.addAll(producers.keySet());
+        return Transition.unchanged(Producer.NONE);
     }
 
     private void put(ProducerTransactionView view) {

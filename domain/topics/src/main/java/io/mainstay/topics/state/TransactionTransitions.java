@@ -170,6 +170,17 @@ final class TransactionTransitions {
         return Transition.to(decided(timeMs, bumped, false, EndReason.TIMED_OUT));
     }
 
+    /// Exhausts the epochs of the producer id, because a restore has lost which of them were given out.
+    /// No instance has the last one, and the next instance gets a new id.
+    static ProducerTransactionView fenced(long timeMs, ProducerTransactionView current) {
+        Producer exhausted = new Producer(current.producer().id(), (short) (MAX_EPOCH + 1));
+        ProducerTransactionView fenced =
+                current.withProducer(exhausted, Producer.NONE, Producer.NONE);
+        return current.state() == State.OPEN
+                ? decided(timeMs, fenced, false, EndReason.REPLACED)
+                : fenced;
+    }
+
     static Transition complete(
             long timeMs, @Nullable ProducerTransactionView current, Complete complete) {
         return current != null

@@ -154,4 +154,25 @@ class TransactionTransitionsTest {
         assertThat(enlist(last)).isEqualTo(new Rejected(Reason.FENCED));
         assertThat(enlist(successor)).isEqualTo(new Done(successor));
     }
+
+    @Test
+    void restoreFencesEveryEpochAndAbortsTheOpenTransaction() {
+        initialize(Producer.NONE);
+        apply(new Enlist(NAME, at(0), List.of(1L), List.of()));
+        apply(new ProducerTransactionCommand.FenceAll());
+        assertThat(machine.producer(NAME).state()).isEqualTo(State.ABORTING);
+        apply(new Complete(NAME, machine.producer(NAME).number()));
+
+        for (Producer running : List.of(at(0), at(1), at(9))) {
+            assertThat(
+                            List.of(
+                                    apply(new Decide(NAME, running, true, false, NEXT_ID)),
+                                    apply(new Decide(NAME, running, true, true, NEXT_ID)),
+                                    apply(new Enlist(NAME, running, List.of(1L), List.of())),
+                                    initialize(running)))
+                    .containsOnly(new Rejected(Reason.FENCED));
+        }
+        assertThat(apply(new Initialize(NAME, TIMEOUT_MS, Producer.NONE, NEXT_ID)))
+                .isEqualTo(new Done(new Producer(NEXT_ID, (short) 0)));
+    }
 }

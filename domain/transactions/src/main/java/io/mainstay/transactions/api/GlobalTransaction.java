@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 ///     it
 /// @param reason why it is rolled back, or empty; for a successful workflow, the result that the
 ///     application reported
-/// @param auditEntries the operator actions on it, oldest first
+/// @param auditEntries the operator actions on it, and its parking by a restore; oldest first
 /// @param createdMs Unix time on the raft group's clock, like the other timestamps
 /// @param changedMs the time of the last change, which is the end time once it has ended
 /// @param dueMs the time of the next timeout, retry or delayed call; [Long#MAX_VALUE] if there is
@@ -44,6 +44,9 @@ public record GlobalTransaction(
 
     /// The start of the [#reason] of a transaction that was aborted by its timeout.
     public static final String TIMEOUT_REASON = "it was not decided within ";
+
+    /// The action of the [AuditEntry] with which a restore parks a transaction.
+    public static final String PARK_ACTION = "park";
 
     private static final Pattern GENERATED_REASON =
             Pattern.compile(
@@ -206,9 +209,17 @@ public record GlobalTransaction(
         };
     }
 
-    /// Whether it needs an operator, because automatic retries of a call are exhausted.
+    /// Whether a restore has parked it, because its outcome may be among the lost changes. It makes no
+    /// call and has no timeout until its application or an operator decides, which adds an audit entry.
+    public boolean isInDoubt() {
+        return !hasEnded()
+                && !auditEntries.isEmpty()
+                && auditEntries.getLast().action().equals(PARK_ACTION);
+    }
+
+    /// Whether it needs an operator: it is in doubt, or the automatic retries of a call are exhausted.
     public boolean isParked() {
-        return activeLegs().anyMatch(leg -> leg.state() == BranchLeg.State.PARKED);
+        return isInDoubt() || activeLegs().anyMatch(leg -> leg.state() == BranchLeg.State.PARKED);
     }
 
     /// Whether it is waiting for a backoff or an operator after a call without a result.
@@ -227,8 +238,12 @@ public record GlobalTransaction(
         return activeLegs().anyMatch(leg -> leg.hadNoResult() && leg.firstAttemptMs() <= unixMs);
     }
 
-    /// Returns the error message of the first call without a result; empty if there is none.
+    /// Returns why it is in doubt, or the error message of the first call without a result; empty if
+    /// there is neither.
     public String problem() {
+        if (isInDoubt()) {
+            return auditEntries.getLast().reason();
+        }
         return activeLegs()
                 .filter(BranchLeg::hadNoResult)
                 .map(BranchLeg::problem)

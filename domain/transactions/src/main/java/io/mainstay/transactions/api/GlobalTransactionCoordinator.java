@@ -2,6 +2,8 @@ package io.mainstay.transactions.api;
 
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.Since;
+import io.mainstay.kernel.group.FormatLevel;
 
 import java.time.Duration;
 import java.util.List;
@@ -240,7 +242,11 @@ public interface GlobalTransactionCoordinator {
         /// Treats a call without a result as completed.
         SKIP(3),
         /// Marks the transaction as failed, regardless of the state of its branches.
-        STOP(4);
+        STOP(4),
+        /// Commits a transaction that is [in doubt][GlobalTransaction#isInDoubt]. A saga or workflow
+        /// resumes, and may still fail.
+        @Since(FormatLevel.V0_5)
+        COMMIT(5);
 
         private final int number;
 
@@ -256,7 +262,7 @@ public interface GlobalTransactionCoordinator {
 
     /// @param open transactions that are prepared, submitted or aborting
     /// @param stalled open transactions with a call that had no result
-    /// @param parked stalled transactions that need an operator
+    /// @param parked open transactions that need an operator
     /// @param oldestMs the age of the oldest open transaction
     /// @param retained transactions that have ended and are not purged yet
     /// @param succeeded counted since the process started, like the following counters

@@ -35,4 +35,8 @@ public interface JobScheduler {
     void putIf(WriteCondition condition, ScheduledJob job, Consumer<Result<Result.Empty>> done);
 
     void remove(String name, Consumer<Result<Result.Empty>> done);
+
+    /// Lets a [parked][ScheduledJob#isParked] job run now, or skips its run. Any other job is
+    /// [Result.Kind#NOT_FOUND].
+    void resolve(String name, boolean runs, Consumer<Result<Result.Empty>> done);
 }

@@ -98,4 +98,9 @@ public sealed interface GlobalTransactionCommand {
     @Since(FormatLevel.V0_4)
     record BeginHandoff(long number, int leg, long publisher, long sequence)
             implements GlobalTransactionCommand {}
+
+    /// Parks every transaction whose outcome is still open, after a restore.
+    @Tag(16)
+    @Since(FormatLevel.V0_5)
+    record ParkUndecided() implements GlobalTransactionCommand {}
 }

@@ -15,13 +15,9 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.util.regex.Pattern;
 
 /// The schedule of a job: a cron expression or a single timestamp.
 final class JobSchedule {
-
-    /// A date and `T`. A cron expression can also contain a `T`, as in `TUE` or `OCT`.
-    private static final Pattern TIMESTAMP_START = Pattern.compile("[-+0-9]+T");
 
     private final @Nullable Instant once;
     private final @Nullable ExecutionTime executionTime;
@@ -44,7 +40,7 @@ final class JobSchedule {
             throw new IllegalArgumentException(
                     "Unknown time zone '%s'; use a name such as Europe/Berlin".formatted(zone), e);
         }
-        if (TIMESTAMP_START.matcher(text).lookingAt()) {
+        if (ScheduledJob.isOneTime(text)) {
             try {
                 return new JobSchedule(OffsetDateTime.parse(text).toInstant(), null, zoneId);
             } catch (DateTimeException e) {

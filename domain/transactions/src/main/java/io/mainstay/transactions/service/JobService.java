@@ -1,11 +1,14 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.Replica;
@@ -83,6 +86,36 @@ final class JobService {
                     leader.every(RESCHEDULE_INTERVAL, () -> rescheduleSkipped(leader.replica()));
                     return LeaderContext.NOTHING_TO_CLOSE;
                 });
+    }
+
+    /// See [io.mainstay.kernel.domain.Domain#addRestoreCommands].
+    static void addRestoreCommands(GroupInfo group, Proposal entry) {
+        if (group.id() == GROUP) {
+            EncodedCommand.of(
+                            ScheduledJobCommand.CODEC, new ScheduledJobCommand.ParkOneTime(), true)
+                    .addTo(entry, MachineId.JOBS);
+        }
+    }
+
+    void registerCheck(HealthChecks checks) {
+        checks.addClusterCheck(
+                "jobs-parked",
+                "One-time jobs are parked, because they may have run after the backup",
+                "Look up in your services whether they ran, then run 'mainstay job resolve run' or 'skip'.",
+                this::parkedAtLeader);
+    }
+
+    private List<String> parkedAtLeader() {
+        return service.locals().stream()
+                .filter(Replica::isLeader)
+                .flatMap(replica -> replica.machine().all().stream())
+                .filter(ScheduledJob::isParked)
+                .map(
+                        job ->
+                                HealthChecks.subject(
+                                        QualifiedName.namespaceOf(job.name()),
+                                        QualifiedName.nameOf(job.name())))
+                .toList();
     }
 
     private CompletableFuture<List<ScheduledJob>> list(String namespace) {
@@ -211,11 +244,29 @@ final class JobService {
             public void remove(String name, Consumer<Result<Result.Empty>> done) {
                 JobService.this.remove(StoredNames.of(namespace, name), done);
             }
+
+            @Override
+            public void resolve(String name, boolean runs, Consumer<Result<Result.Empty>> done) {
+                JobService.this.resolve(StoredNames.of(namespace, name), runs, done);
+            }
         };
     }
 
     void remove(String name, Consumer<Result<Result.Empty>> done) {
         submit(new ScheduledJobCommand.Remove(name), true, done);
+    }
+
+    private void resolve(String name, boolean runs, Consumer<Result<Result.Empty>> done) {
+        service.write(
+                GROUP,
+                EncodedCommand.of(
+                        ScheduledJobCommand.CODEC,
+                        new ScheduledJobCommand.Resolve(name, runs),
+                        true),
+                result ->
+                        done.accept(
+                                result.flatMap(
+                                        reply -> reply.toResult("No job of this name is parked"))));
     }
 
     private void submit(
@@ -255,8 +306,12 @@ final class JobService {
 
     private void fireDue(Replica<ScheduledJobMachine, TableReply> leader) {
         long nowMs = leader.group().timeMs();
-        for (ScheduledJob job : leader.machine().all()) {
-            if (job.nextMs() <= nowMs) {
+        List<ScheduledJob> jobs = leader.machine().all();
+        if (jobs.stream().anyMatch(ScheduledJob::isRestored)) {
+            submit(new ScheduledJobCommand.ReleaseRestored(), true, _ -> {});
+        }
+        for (ScheduledJob job : jobs) {
+            if (job.nextMs() <= nowMs && !job.isRestored() && !job.isParked()) {
                 fire(job, nowMs);
             }
         }

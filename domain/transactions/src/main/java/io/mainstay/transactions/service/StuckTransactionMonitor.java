@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Finds the stuck and the parked transactions of the raft groups that this node leads. Thread-safe.
+/// Finds the stuck, parked and in-doubt transactions of the raft groups that this node leads. Thread-safe.
 ///
 /// @param stuckAfter see [#STUCK_AFTER]
 record StuckTransactionMonitor(
@@ -39,7 +39,12 @@ record StuckTransactionMonitor(
                 "transactions-parked",
                 "Transactions are parked, and are no longer retried",
                 "'mainstay transaction show GID' shows the call and its error. Repair that service and run 'mainstay transaction retry --all', or resolve each with 'mainstay transaction compensate' or 'skip'.",
-                () -> subjects(open.get().filter(GlobalTransaction::isParked)));
+                () -> subjects(open.get().filter(each -> each.isParked() && !each.isInDoubt())));
+        checks.addClusterCheck(
+                "transactions-in-doubt",
+                "Transactions are parked, because they were undecided in the restored data",
+                "Look up their outcomes in your services, then run 'mainstay transaction resolve commit' or 'compensate'. They keep their row locks until then.",
+                () -> subjects(open.get().filter(GlobalTransaction::isInDoubt)));
         meters.gauge(
                 Metric.of(
                         "mainstay.transactions.stuck",

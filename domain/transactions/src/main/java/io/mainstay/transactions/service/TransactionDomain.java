@@ -12,9 +12,12 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.HalfMessageStore;
@@ -26,6 +29,7 @@ import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.StoppableBranchCaller;
 import io.mainstay.transactions.calls.HalfMessageTransactions;
 import io.mainstay.transactions.calls.QueueBranchCaller;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -138,6 +142,7 @@ public final class TransactionDomain implements Domain {
                         context.platform().clock(),
                         Duration.ofSeconds(stuckSeconds))
                 .register(context.services().get(HealthChecks.class), meters);
+        transactions.jobs().registerCheck(context.services().get(HealthChecks.class));
         gauge(meters, "open", "Open global transactions.", Stats::open);
         gauge(
                 meters,
@@ -202,6 +207,24 @@ public final class TransactionDomain implements Domain {
         fields.put("failed", stats.failed());
         return fields;
     }
+
+    @Override
+    public void addRestoreCommands(GroupInfo group, Proposal entry) {
+        if (group.isData()) {
+            EncodedCommand.of(
+                            GlobalTransactionCommand.CODEC,
+                            new GlobalTransactionCommand.ParkUndecided(),
+                            true)
+                    .addTo(entry, MachineId.TRANSACTIONS);
+        }
+        JobService.addRestoreCommands(group, entry);
+    }
+
+    /// [#addRestoreCommands] has parked the undecided transactions, which keep their row locks, and the
+    /// one-time jobs that are due. Decided transactions, check-backs and recurring jobs continue, so a branch
+    /// may get its call again. Gids and Seata's ids are random, or follow the clock.
+    @Override
+    public void afterRestore() {}
 
     @Override
     public void close() {

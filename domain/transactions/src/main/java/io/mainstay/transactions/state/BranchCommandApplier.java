@@ -150,7 +150,7 @@ final class BranchCommandApplier {
     }
 
     /// Whether a saga's direction is final.
-    private static boolean hasEngineFinished(GlobalTransaction saga) {
+    static boolean hasEngineFinished(GlobalTransaction saga) {
         return switch (saga.status()) {
             case PREPARED -> false;
             case SUBMITTED -> saga.branches().getFirst().forward().isDone();

@@ -150,6 +150,7 @@ public final class TransactionMachine
             case BeginHandoff begin -> beginHandoff(begin, timeMs);
             case FireTimers() -> fireTimers(timeMs);
             case Operate(String gid, OperatorRequest request) -> operate(gid, request, timeMs);
+            case GlobalTransactionCommand.ParkUndecided() -> parkUndecided(timeMs);
             case Purge(int maxRetained, long beforeMs) -> purge(maxRetained, beforeMs);
             case Archive(int maxRetained, long beforeMs) -> archive(maxRetained, beforeMs);
         };
@@ -345,6 +346,14 @@ public final class TransactionMachine
                         request.branch().isEmpty() ? action : action + " " + request.branch(),
                         request.reason()));
         return complete(transition);
+    }
+
+    private Applied<TransactionReply> parkUndecided(long nowMs) {
+        for (GlobalTransaction open :
+                view.appliedOpen().filter(RestoreRules::needsParking).sorted(BY_NUMBER).toList()) {
+            var _ = complete(RestoreRules.park(open, nowMs));
+        }
+        return Applied.of(new NotFound());
     }
 
     private Applied<TransactionReply> purge(int maxRetained, long beforeMs) {

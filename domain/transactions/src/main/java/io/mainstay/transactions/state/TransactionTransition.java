@@ -27,6 +27,7 @@ import java.util.List;
 ///   flight must finish first, so that it does not arrive after its compensation.
 /// - Only a saga action and a message's check call may fail. All other calls are retried until they
 ///   succeed.
+/// - A transaction that is [in doubt][GlobalTransaction#isInDoubt] does not advance until it is decided.
 final class TransactionTransition {
 
     private static final String CHECK_BRANCH = "00";
@@ -46,6 +47,7 @@ final class TransactionTransition {
     private final List<AuditEntry> auditEntries;
     private TransactionStatus status;
     private String reason;
+    private boolean isDecided;
 
     TransactionTransition(GlobalTransaction old, long nowMs) {
         this.old = old;
@@ -60,10 +62,12 @@ final class TransactionTransition {
     // Events.
 
     void submit() {
+        isDecided = true;
         status = TransactionStatus.SUBMITTED;
     }
 
     void abort(String cause) {
+        isDecided = true;
         // No branch of a message was called yet, so there is nothing to roll back.
         status =
                 old.mode() == TransactionMode.MESSAGE
@@ -84,6 +88,7 @@ final class TransactionTransition {
     /// Follows the direction that a saga's engine reports. A call that waits for a retry keeps its
     /// backoff, because the engine also reports after each failed call.
     void onSagaReport(boolean isForward, boolean hasFinished, String cause) {
+        isDecided = true;
         if (isForward) {
             endWith(TransactionStatus.SUBMITTED, "");
         } else if (status != TransactionStatus.ABORTING || (!hasFinished && old.hasTimedOut())) {
@@ -94,6 +99,29 @@ final class TransactionTransition {
             int number = isForward ? LegTable.forward(ENGINE) : LegTable.backward(ENGINE);
             legs.put(number, legs.get(number).ended(BranchLeg.State.SUCCEEDED, nowMs, ""));
         }
+    }
+
+    /// Puts the transaction in doubt. Its pending calls are repeated only after the decision.
+    void park() {
+        for (int number = 0; number < legs.count(); number++) {
+            if (legs.get(number).state() == BranchLeg.State.CALLED) {
+                legs.put(number, legs.get(number).retriedNow(nowMs));
+            }
+        }
+        addAuditEntry(
+                new AuditEntry(
+                        nowMs,
+                        "",
+                        GlobalTransaction.PARK_ACTION,
+                        "it was undecided in the restored data, and may have ended since"));
+    }
+
+    private boolean isInDoubt() {
+        return !auditEntries.isEmpty() && isParking(auditEntries.getLast());
+    }
+
+    private static boolean isParking(AuditEntry entry) {
+        return entry.action().equals(GlobalTransaction.PARK_ACTION);
     }
 
     void addAuditEntry(AuditEntry entry) {
@@ -187,6 +215,12 @@ final class TransactionTransition {
 
     /// Advances the transaction as far as possible without waiting.
     TransactionTransition settle() {
+        if (isInDoubt()) {
+            if (!isDecided) {
+                return this;
+            }
+            addAuditEntry(new AuditEntry(nowMs, "", "resume", "its application decided"));
+        }
         boolean hasProgress = true;
         while (hasProgress) {
             hasProgress =
@@ -313,10 +347,12 @@ final class TransactionTransition {
         return legs.get(LegTable.forward(branch)).state() == BranchLeg.State.CALLED;
     }
 
+    /// After a restore, an action that seems never to have been called may have run.
     private boolean isRolledBack(int branch) {
         return legs.get(LegTable.backward(branch)).isDone()
                 || old.mode() == TransactionMode.SAGA
-                        && legs.get(LegTable.forward(branch)).state() == BranchLeg.State.WAITING;
+                        && legs.get(LegTable.forward(branch)).state() == BranchLeg.State.WAITING
+                        && auditEntries.stream().noneMatch(TransactionTransition::isParking);
     }
 
     private void countBlocker(int[] blockers, int branch, int delta) {
@@ -431,6 +467,6 @@ final class TransactionTransition {
                 auditEntries,
                 old.createdMs(),
                 nowMs,
-                deadlines.nextDueMs(status, legs, nowMs));
+                isInDoubt() ? Long.MAX_VALUE : deadlines.nextDueMs(status, legs, nowMs));
     }
 }

@@ -39,6 +39,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -79,6 +80,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
     /// Includes the transactions that are archived by now.
     private final Map<String, GlobalTransaction> ended = new TreeMap<>();
 
+    private boolean parks;
+
     GlobalTransactionWorkload() {
         this(new SimulatedBranches(true), callerWrapper -> callerWrapper, true);
     }
@@ -92,6 +95,23 @@ final class GlobalTransactionWorkload implements SimWorkload {
         this.branches = branches;
         this.callerWrapper = callerWrapper;
         this.resumesCalls = resumesCalls;
+    }
+
+    /// Returns a workload that sometimes parks transactions as a restore does, with an operator who
+    /// commits them.
+    static GlobalTransactionWorkload withParking() {
+        GlobalTransactionWorkload workload = new GlobalTransactionWorkload();
+        workload.parks = true;
+        return workload;
+    }
+
+    private static void commitParked(TransactionGroup group) {
+        var commit = new OperatorRequest(OperatorAction.COMMIT, "", "me", "checked");
+        group.view().open().stream()
+                .filter(each -> each.isInDoubt() && group.isLeader())
+                .map(GlobalTransaction::gid)
+                .sorted()
+                .forEach(gid -> group.submitEnding(new Operate(gid, commit), _ -> {}));
     }
 
     @Override
@@ -180,6 +200,9 @@ final class GlobalTransactionWorkload implements SimWorkload {
                                 group.resumeCalls();
                             }
                             group.startTimers(host.platform().clock());
+                            if (parks) {
+                                replica.every(Duration.ofMillis(500), () -> commitParked(group));
+                            }
                             return group;
                         }));
     }
@@ -212,7 +235,9 @@ final class GlobalTransactionWorkload implements SimWorkload {
         GlobalTransactionCommand change =
                 random.nextInt(25) == 0
                         ? new GlobalTransactionCommand.Archive(2, 0)
-                        : change(gid, random);
+                        : parks && random.nextInt(40) == 0
+                                ? new GlobalTransactionCommand.ParkUndecided()
+                                : change(gid, random);
         return new Command(
                 MachineId.TRANSACTIONS,
                 GlobalTransactionCommand.CODEC.levelOf(change),

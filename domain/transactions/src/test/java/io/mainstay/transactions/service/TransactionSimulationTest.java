@@ -59,6 +59,16 @@ class TransactionSimulationTest {
                 GlobalTransactionWorkload::new);
     }
 
+    @Test
+    void parkedTransactionsEndAtomicallyOnceResolved() {
+        SimulationRunner.run(
+                "domain/transactions TransactionSimulationTest#parkedTransactionsEndAtomicallyOnceResolved",
+                3,
+                3,
+                TransactionSimulationTest::faults,
+                GlobalTransactionWorkload::withParking);
+    }
+
     private static String firstFailure(
             boolean barrier, UnaryOperator<BranchCaller> callerWrapper, boolean resumesCalls) {
         return String.valueOf(

@@ -2261,6 +2261,33 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/jobs/resolve:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    post:
+      tags: [transactions]
+      operationId: resolveJobs
+      summary: Runs or skips one-time jobs that a restore has parked. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action, names]
+              properties:
+                action: { type: string, enum: [run, skip] }
+                names: { type: array, maxItems: 1000, items: { type: string }, description: The jobs. }
+      responses:
+        "200":
+          description: The result for each name.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Resolution" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs/{job}:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -2485,6 +2512,34 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/transactions/resolve:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    post:
+      tags: [transactions]
+      operationId: resolveTransactions
+      summary: Commits or compensates transactions that a restore has parked. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action, names, reason]
+              properties:
+                action: { type: string, enum: [commit, compensate], description: A commit resumes a saga or workflow. }
+                names: { type: array, maxItems: 1000, items: { type: string }, description: The gids. }
+                reason: { type: string, maxLength: 500, description: Recorded for auditing. }
+      responses:
+        "200":
+          description: The result for each name.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Resolution" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}/stop:
     parameters:
@@ -6338,7 +6393,7 @@ components:
     Job:
       description: A scheduled call to a service.
       type: object
-      required: [name, schedule, zone, target, payload, next, last, lastTransaction]
+      required: [name, schedule, zone, target, payload, next, last, lastTransaction, parked]
       properties:
         name: { type: string }
         schedule: { type: string }
@@ -6348,6 +6403,21 @@ components:
         next: { type: [string, "null"], description: Time of the next run in ISO 8601; null if there is none. }
         last: { type: [string, "null"], description: Time of the last run; null before the first. }
         lastTransaction: { type: string }
+        parked: { type: boolean, description: "Whether it waits for an operator, because it may have run after a restored backup." }
+    Resolution:
+      description: The result of resolving parked transactions or jobs.
+      type: object
+      required: [resolved, unresolved]
+      properties:
+        resolved: { type: array, items: { type: string } }
+        unresolved: { type: array, items: { $ref: "#/components/schemas/Unresolved" } }
+    Unresolved:
+      description: "A transaction or job whose resolution was rejected, or has an unknown result."
+      type: object
+      required: [name, reason]
+      properties:
+        name: { type: string }
+        reason: { type: string }
     Discrepancy:
       description: A difference between the transaction log and the state that a service reported.
       type: object
@@ -6360,7 +6430,7 @@ components:
     TransactionRow:
       description: "A global transaction, as listed."
       type: object
-      required: [gid, mode, status, branches, createdMs, changedMs, heldUp, parked, stopped, skipped, problem]
+      required: [gid, mode, status, branches, createdMs, changedMs, heldUp, parked, inDoubt, stopped, skipped, problem]
       properties:
         gid: { type: string }
         mode: { type: string, enum: [saga, tcc, xa, at, message, workflow] }
@@ -6369,7 +6439,8 @@ components:
         createdMs: { type: integer }
         changedMs: { type: integer }
         heldUp: { type: boolean, description: Whether the transaction is stalled because a branch call had no result. }
-        parked: { type: boolean, description: "Whether retries have stopped, so that an operator must act." }
+        parked: { type: boolean, description: "Whether an operator must act, because retries have stopped or it is in doubt." }
+        inDoubt: { type: boolean, description: "Whether a restore has parked it, because it was undecided in the backup." }
         stopped: { type: boolean, description: Whether an operator ended it without calls to its remaining branches. }
         skipped: { type: boolean, description: Whether an operator skipped one of its calls. }
         problem: { type: string, description: "The error of a branch call, or the reason for the rollback; empty if there is neither." }

@@ -14,6 +14,7 @@ import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RecordsSnapshotWriter;
@@ -21,6 +22,7 @@ import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 
 /// The persistent parts of a raft group: snapshots, log, payloads and election state. They are
 /// opened before the engine starts.
@@ -147,6 +149,16 @@ public record GroupStorage(
                         ByteBuffer.allocate(VOTERS_BYTES),
                         voters.toVoterSet().toVotersRecord((short) 0)),
                 term);
+    }
+
+    /// Makes the next election use a term above `min`. Call before the engine starts. The caller syncs
+    /// the journal.
+    public void raiseTerm(int min) {
+        int stored = store.readElectionState().map(ElectionState::epoch).orElse(0);
+        if (min > Math.max(stored, log.lastFetchedEpoch())) {
+            store.writeElectionState(
+                    ElectionState.withUnknownLeader(min, Set.of()), KRaftVersion.KRAFT_VERSION_1);
+        }
     }
 
     /// Writes the initial voter set at a node's first start, as the snapshot before the first

@@ -353,7 +353,12 @@ public final class ReplicaChanger {
         private void startEngines() throws IOException {
             // The node gets all of them or none.
             List<GroupRunner> runners = new ArrayList<>();
+            int metaTerm = hosted.get(GroupKind.META.id(1)).group().status().term();
             for (NewReplica replica : replicas) {
+                if (voters != null && RestoredTerm.isRestored(metaTerm)) {
+                    // Its partitions may have existed in the lost history.
+                    replica.storage.raiseTerm(metaTerm);
+                }
                 runners.add(loader.createRunner(factory, replica.storage, replica.machines));
             }
             hosted.add(runners);

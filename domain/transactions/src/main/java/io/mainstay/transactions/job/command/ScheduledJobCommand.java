@@ -39,4 +39,20 @@ public sealed interface ScheduledJobCommand {
     @Tag(5)
     @Since(FormatLevel.V0_4)
     record PutIf(WriteCondition condition, ScheduledJob job) implements ScheduledJobCommand {}
+
+    /// Parks the one-time jobs that are due, after a restore, and marks the others as
+    /// [restored][ScheduledJob#isRestored].
+    @Tag(6)
+    @Since(FormatLevel.V0_5)
+    record ParkOneTime() implements ScheduledJobCommand {}
+
+    /// Parks the restored jobs that have come due since, and lets the others run at their time.
+    @Tag(7)
+    @Since(FormatLevel.V0_5)
+    record ReleaseRestored() implements ScheduledJobCommand {}
+
+    /// Lets a parked job run now, or skips its run.
+    @Tag(8)
+    @Since(FormatLevel.V0_5)
+    record Resolve(String name, boolean runs) implements ScheduledJobCommand {}
 }

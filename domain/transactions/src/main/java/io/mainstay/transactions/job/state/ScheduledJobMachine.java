@@ -31,6 +31,10 @@ public final class ScheduledJobMachine
                             remove(name) ? new TableReply.Done() : new TableReply.NotFound();
                     case Fired fired -> recordRun(fired);
                     case Rescheduled moved -> reschedule(moved);
+                    case ScheduledJobCommand.ParkOneTime() -> parkOneTime(timeMs);
+                    case ScheduledJobCommand.ReleaseRestored() -> releaseRestored(timeMs);
+                    case ScheduledJobCommand.Resolve(String name, boolean runs) ->
+                            resolve(name, runs);
                 });
     }
 
@@ -67,6 +71,33 @@ public final class ScheduledJobMachine
             return new TableReply.NotFound();
         }
         put(job.withLastRun(job.lastMs(), job.lastGid(), moved.nextMs()));
+        return new TableReply.Done();
+    }
+
+    private TableReply parkOneTime(long nowMs) {
+        for (ScheduledJob job : applied()) {
+            if (ScheduledJob.isOneTime(job.schedule()) && job.nextMs() != ScheduledJob.NEVER) {
+                put(job.nextMs() <= nowMs ? job.asParked() : job.asRestored());
+            }
+        }
+        return new TableReply.Done();
+    }
+
+    private TableReply releaseRestored(long nowMs) {
+        for (ScheduledJob job : applied()) {
+            if (job.isRestored()) {
+                put(job.nextMs() <= nowMs ? job.asParked() : job.withLastRun(0, "", job.nextMs()));
+            }
+        }
+        return new TableReply.Done();
+    }
+
+    private TableReply resolve(String name, boolean runs) {
+        ScheduledJob job = find(name);
+        if (job == null || !job.isParked()) {
+            return new TableReply.NotFound();
+        }
+        put(job.withLastRun(0, "", runs ? job.nextMs() : ScheduledJob.NEVER));
         return new TableReply.Done();
     }
 

@@ -13,6 +13,8 @@ import io.mainstay.transactions.job.command.ScheduledJobCommand.PutIf;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 class ScheduledJobMachineTest {
 
     private final ScheduledJobMachine machine = new ScheduledJobMachine();
@@ -38,5 +40,46 @@ class ScheduledJobMachineTest {
                 .isTrue();
         assertThat(isApplied(new PutIf(new IfVersion(first.version()), job("lb://a/third"))))
                 .isFalse();
+    }
+
+    private List<String> parkedAfter(long timeMs, ScheduledJobCommand command) {
+        machine.apply(++offset, timeMs, command);
+        machine.publish(offset);
+        return machine.all().stream()
+                .filter(ScheduledJob::isParked)
+                .map(ScheduledJob::name)
+                .toList();
+    }
+
+    @Test
+    void restoreParksTheOneTimeJobsThatAreDueBeforeTheFirstStart() {
+        isApplied(new ScheduledJobCommand.Put(job("lb://a/recurring")));
+        for (long dueMs : List.of(10L, 20L, 30L, ScheduledJob.NEVER)) {
+            isApplied(
+                    new ScheduledJobCommand.Put(
+                            new ScheduledJob(
+                                    "at-" + dueMs,
+                                    "2030-01-01T00:00:00Z",
+                                    "UTC",
+                                    "lb://a/b",
+                                    "{}",
+                                    "",
+                                    dueMs,
+                                    0,
+                                    "")));
+        }
+        assertThat(parkedAfter(15, new ScheduledJobCommand.ParkOneTime())).containsExactly("at-10");
+        assertThat(parkedAfter(25, new ScheduledJobCommand.ReleaseRestored()))
+                .containsExactly("at-10", "at-20");
+        assertThat(parkedAfter(35, new ScheduledJobCommand.ReleaseRestored()))
+                .containsExactly("at-10", "at-20");
+
+        assertThat(isApplied(new ScheduledJobCommand.Resolve("at-30", false))).isFalse();
+        assertThat(isApplied(new ScheduledJobCommand.Resolve("at-10", true))).isTrue();
+        assertThat(parkedAfter(40, new ScheduledJobCommand.Resolve("at-20", false))).isEmpty();
+        assertThat(machine.all())
+                .noneMatch(ScheduledJob::isRestored)
+                .map(ScheduledJob::nextMs)
+                .containsExactly(10L, ScheduledJob.NEVER, 30L, ScheduledJob.NEVER, 1L);
     }
 }

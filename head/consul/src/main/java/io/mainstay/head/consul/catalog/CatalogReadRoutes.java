@@ -51,8 +51,10 @@ public record CatalogReadRoutes(
 
     /// Wakes the blocking queries that a change of a service affects. Any thread.
     public void onChanged(ServiceName name) {
-        queries.wake(new CatalogSource(agents.catalog(), ReadScope.of(name)));
-        queries.wake(new CatalogSource(agents.catalog(), ReadScope.ofNamespace(name.namespace())));
+        queries.wake(new CatalogSource(agents.catalog(), ReadScope.of(name), queries));
+        queries.wake(
+                new CatalogSource(
+                        agents.catalog(), ReadScope.ofNamespace(name.namespace()), queries));
     }
 
     private void readService(
@@ -91,7 +93,7 @@ public record CatalogReadRoutes(
         }
         queries.serve(
                 call,
-                new CatalogSource(agents.catalog(), scope),
+                new CatalogSource(agents.catalog(), scope, queries),
                 snapshot ->
                         cache.respond(
                                 call,

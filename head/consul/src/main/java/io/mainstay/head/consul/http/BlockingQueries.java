@@ -101,6 +101,11 @@ public final class BlockingQueries {
         respond.accept(reading.state());
     }
 
+    /// Whether reads are current. Otherwise only stale ones are served, and may lag behind other nodes.
+    public boolean hasLeader() {
+        return hasLeader.getAsBoolean();
+    }
+
     /// Lets the queries on a source read again.
     public void wake(QuerySource<?> source) {
         held.getOrDefault(source, Set.of()).forEach(HeldQuery::wake);

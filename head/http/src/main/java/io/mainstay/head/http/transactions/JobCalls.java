@@ -61,7 +61,13 @@ record JobCalls(
                         "/{job}",
                         AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.JOB),
                         ResponseType.of(NamedJson.class),
-                        JobCalls::remove));
+                        JobCalls::remove),
+                route(
+                        HttpMethod.POST,
+                        "/resolve",
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.JOB),
+                        ResponseType.of(ResolutionJson.class),
+                        JobCalls::resolve));
     }
 
     private AdminRoute route(
@@ -153,6 +159,22 @@ record JobCalls(
             throws BadRequestException {
         String name = request.pathParam(0);
         service.remove(name, auditedResponder(request, "removal of job " + name));
+    }
+
+    private record ResolveBody(String action, List<String> names) {}
+
+    private static void resolve(JobScheduler service, AdminRequest request) {
+        request.readBody(
+                BulkResolution.MAX_BODY_BYTES,
+                ResolveBody.class,
+                body -> {
+                    boolean runs = BulkResolution.isFirstAction(body.action(), "run", "skip");
+                    BulkResolution.run(
+                            request,
+                            body.action() + " of job",
+                            body.names(),
+                            (name, done) -> service.resolve(name, runs, done::accept));
+                });
     }
 
     /// Audits the request now, and returns a callback that audits the outcome and responds.

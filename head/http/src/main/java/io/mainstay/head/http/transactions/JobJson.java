@@ -13,6 +13,7 @@ import java.time.Instant;
 ///
 /// @param next time of the next run in ISO 8601; `null` if there is none
 /// @param last time of the last run; `null` before the first
+/// @param parked whether it waits for an operator, because it may have run after a restored backup
 record JobJson(
         String name,
         String schedule,
@@ -21,7 +22,8 @@ record JobJson(
         String payload,
         @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String next,
         @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String last,
-        String lastTransaction) {
+        String lastTransaction,
+        boolean parked) {
 
     static JobJson of(ScheduledJob job, SecretRedactor redactor) {
 
@@ -34,7 +36,8 @@ record JobJson(
                 job.nextMs() == ScheduledJob.NEVER
                         ? null
                         : Instant.ofEpochMilli(job.nextMs()).toString(),
-                job.lastMs() == 0 ? null : Instant.ofEpochMilli(job.lastMs()).toString(),
-                job.lastGid());
+                job.lastMs() <= 0 ? null : Instant.ofEpochMilli(job.lastMs()).toString(),
+                job.lastGid(),
+                job.isParked());
     }
 }

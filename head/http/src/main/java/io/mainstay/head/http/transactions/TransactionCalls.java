@@ -87,6 +87,13 @@ final class TransactionCalls {
                         ResponseType.of(CallHistoryJson.class),
                         TransactionCalls::showHistory),
                 operationRoute(OperatorAction.RETRY),
+                route(
+                        HttpMethod.POST,
+                        "/resolve",
+                        AdminPermission.inRequestedNamespace(
+                                Action.OPERATE, ResourceType.TRANSACTION),
+                        ResponseType.of(ResolutionJson.class),
+                        TransactionCalls::resolve),
                 operationRoute(OperatorAction.COMPENSATE),
                 operationRoute(OperatorAction.SKIP),
                 operationRoute(OperatorAction.STOP));
@@ -296,17 +303,68 @@ final class TransactionCalls {
                     String branch =
                             action == OperatorAction.SKIP ? body.requiredString("branch") : "";
                     body.rejectUnknownFields();
-                    if (reason.length() > MAX_REASON_LENGTH) {
-                        throw new BadRequestException(
-                                "reason",
-                                "reason is too long: " + reason.length() + " characters",
-                                "at most " + MAX_REASON_LENGTH);
-                    }
+                    checkReason(reason);
                     operateIfAuthorized(
                             service,
                             request,
                             new OperatorRequest(
                                     action, branch, request.principal().displayName(), reason));
+                });
+    }
+
+    private static void checkReason(String reason) throws BadRequestException {
+        if (reason.length() > MAX_REASON_LENGTH) {
+            throw new BadRequestException(
+                    "reason",
+                    "reason is too long: " + reason.length() + " characters",
+                    "at most " + MAX_REASON_LENGTH);
+        }
+    }
+
+    private record ResolveBody(String action, List<String> names, String reason) {}
+
+    private static void resolve(GlobalTransactionCoordinator service, AdminRequest request) {
+        request.readBody(
+                BulkResolution.MAX_BODY_BYTES,
+                ResolveBody.class,
+                body -> {
+                    boolean commits =
+                            BulkResolution.isFirstAction(body.action(), "commit", "compensate");
+                    checkReason(body.reason());
+                    var operation =
+                            new OperatorRequest(
+                                    commits ? OperatorAction.COMMIT : OperatorAction.COMPENSATE,
+                                    "",
+                                    request.principal().displayName(),
+                                    body.reason());
+                    BulkResolution.run(
+                            request,
+                            body.action() + " of transaction",
+                            body.names(),
+                            (gid, done) -> resolveIfInDoubt(service, gid, operation, done));
+                });
+    }
+
+    /// A half message is never in doubt, so its virtual host needs no check.
+    private static void resolveIfInDoubt(
+            GlobalTransactionCoordinator service,
+            String gid,
+            OperatorRequest operation,
+            Consumer<Result<?>> done) {
+        service.read(
+                gid,
+                found -> {
+                    if (!(found instanceof Result.Applied(var transaction))) {
+                        done.accept(found);
+                    } else if (transaction.isInDoubt()) {
+                        service.operate(gid, operation, done::accept);
+                    } else {
+                        done.accept(
+                                new Result.Rejected<>(
+                                        Result.Kind.CONFLICT,
+                                        "It is %s, and not parked by a restore"
+                                                .formatted(lowerCaseName(transaction.status()))));
+                    }
                 });
     }
 
@@ -364,7 +422,7 @@ final class TransactionCalls {
     }
 
     /// Filters on the audit log match on these words.
-    private static String auditOutcome(Result<?> result) {
+    static String auditOutcome(Result<?> result) {
         return switch (result) {
             case Result.Applied<?> _ -> "Done";
             case Result.Rejected<?> rejected ->

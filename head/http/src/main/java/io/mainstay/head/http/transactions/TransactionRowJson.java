@@ -6,6 +6,7 @@ import io.mainstay.transactions.api.TransactionKind;
 
 /// A global transaction, as listed.
 ///
+/// @param inDoubt whether a restore has parked it
 /// @param stopped whether an operator ended it without calls to its remaining branches
 /// @param skipped whether an operator skipped one of its calls
 record TransactionRowJson(
@@ -17,6 +18,7 @@ record TransactionRowJson(
         long changedMs,
         boolean heldUp,
         boolean parked,
+        boolean inDoubt,
         boolean stopped,
         boolean skipped,
         String problem) {
@@ -32,11 +34,14 @@ record TransactionRowJson(
                 transaction.changedMs(),
                 transaction.isStalled(),
                 transaction.isParked(),
+                transaction.isInDoubt(),
                 transaction.isStopped(),
                 transaction.hasSkippedCalls(),
                 transaction.hasEnded()
                         ? reasonOf(transaction, redactor)
-                        : redactor.error(transaction.problem()));
+                        : transaction.isInDoubt()
+                                ? transaction.problem()
+                                : redactor.error(transaction.problem()));
     }
 
     static String reasonOf(GlobalTransaction transaction, SecretRedactor redactor) {
