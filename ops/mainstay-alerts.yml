@@ -25,11 +25,17 @@ groups:
         annotations:
           summary: "Disk error on {{ $labels.instance }}"
           description: "No writes are acknowledged. Repair or replace the disk, then restart the node."
+      - alert: MainstayDiskReserveReached
+        expr: mainstay_disk_reserve_reached == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is low on disk space: publishers are blocked"
+          description: "Other writes continue. Free disk space, or purge the largest queues and topics."
       - alert: MainstayDiskLow
         expr: mainstay_journal_full == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} is low on disk space: publishers are blocked"
+          summary: "{{ $labels.instance }} is out of disk space: all writes are rejected"
           description: "Free disk space, or purge the largest queues."
       - alert: MainstayDiskFills
         expr: predict_linear(mainstay_disk_free_bytes[1h], 4 * 3600) < 0

@@ -755,7 +755,7 @@ export interface ClusterNode {
   /**
    * Conditions that keep the node from leading any raft group that a healthier node can lead.
    */
-  impairments: ("disk-low" | "memory-low" | "slow")[];
+  impairments: ("disk-low" | "memory-low" | "slow" | "partitioned")[];
   /**
    * Number of raft groups that the node leads.
    */

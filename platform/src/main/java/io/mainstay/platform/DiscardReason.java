@@ -17,6 +17,8 @@ public enum DiscardReason {
             "messages", "They had no route as dead letters, and the strategy is not at-least-once"),
     DEAD_LETTER_TARGET_FULL(
             "messages", "Their dead letter queue was full, and the strategy is at-most-once"),
+    DEAD_LETTER_DISK_FULL(
+            "messages", "Their queue was deleted while they waited as dead letters for disk space"),
     DELAYED_UNROUTABLE("messages", "They had no route when their delay ended"),
     QUEUE_AUTO_DELETED("messages", "Their auto-delete queue lost its last consumer"),
     QUEUE_EXPIRED("messages", "Their queue was unused for its x-expires"),

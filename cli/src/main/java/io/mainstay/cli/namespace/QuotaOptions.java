@@ -15,7 +15,7 @@ import java.util.Map;
 final class QuotaOptions {
 
     private static final String HELP =
-            "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents, redis-bytes or kv-bytes; may be repeated. The limit 'none' removes a quota.";
+            "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents, disk-bytes, redis-bytes or kv-bytes; may be repeated. The limit 'none' removes a quota.";
 
     /// The same option for declared verbs.
     static final FieldOption FIELD =

@@ -14,6 +14,8 @@ public enum Feature {
     /// The minimum replication factor applies to all raft groups, not only to new queues and topics.
     MIN_FACTOR_FOR_ALL(FormatLevel.V0_5),
 
+    /// Messages stop above the disk watermark, and namespaces have the quota `disk-bytes`.
+    DISK_LIMITS(FormatLevel.V0_5),
     /// The role that reads status and metrics, but no stored data.
     MONITOR_ROLE(FormatLevel.V0_5),
 

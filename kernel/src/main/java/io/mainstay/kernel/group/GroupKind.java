@@ -84,6 +84,11 @@ public enum GroupKind {
         return DATA.has(id) || REGISTRY.has(id) || KEYS.has(id);
     }
 
+    /// Whether groups of this kind store queues or topics.
+    public boolean holdsMessages() {
+        return this == DATA || isNodeLocal();
+    }
+
     /// Whether a group holds Redis keys, and so runs users' scripts.
     public static boolean holdsKeys(int id) {
         return KEYSPACE.has(id) || KEYS.has(id);

@@ -82,6 +82,11 @@ public enum MachineId {
         this.since = since;
     }
 
+    /// Whether the commands of the state machine with this number store messages.
+    static boolean storesMessages(int number) {
+        return number == QUEUES.number || number == LOGS.number;
+    }
+
     /// 1 to 127, one byte on disk.
     public int number() {
         return number;

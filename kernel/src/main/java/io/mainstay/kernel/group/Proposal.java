@@ -56,6 +56,8 @@ public final class Proposal {
 
     private List<Requester> requesters = List.of();
 
+    private boolean isBookkeeping;
+
     public Proposal(Durability durability, Completion completion) {
         this(durability, completion, 1024);
     }
@@ -252,6 +254,37 @@ public final class Proposal {
     /// for commands that a leader derives from its memory, which a later term makes stale.
     public void onlyInTerm(int term) {
         requiredTerm = term;
+    }
+
+    /// Declares that the commands of a [proposed][RaftGroup#propose] entry only record the progress
+    /// of consumers, even those that are stored in a topic.
+    public void markAsBookkeeping() {
+        isBookkeeping = true;
+    }
+
+    /// Whether any command is for a state machine that stores messages.
+    public boolean storesMessages() {
+        return !isBookkeeping && anyCommand((machine, _) -> MachineId.storesMessages(machine));
+    }
+
+    /// Tests one command of a proposal.
+    @FunctionalInterface
+    public interface CommandPredicate {
+        /// @param machine see [MachineId#number]
+        boolean test(int machine, ByteBuffer command);
+    }
+
+    /// Whether any command matches.
+    public boolean anyCommand(CommandPredicate predicate) {
+        for (int at = LogEntryCodec.HEADER_BYTES; at < commands.position(); ) {
+            int bytes = commands.getInt(at);
+            int machine = commands.get(at + Integer.BYTES);
+            if (predicate.test(machine, commands.slice(at + COMMAND_HEADER_BYTES, bytes))) {
+                return true;
+            }
+            at += COMMAND_HEADER_BYTES + bytes;
+        }
+        return false;
     }
 
     void setArrival(long nanos) {

@@ -28,7 +28,7 @@ public sealed interface ProposalOutcome {
         NOT_LEADER(0),
         /// Too many bytes are pending; retry later.
         OVERLOADED(1),
-        /// The disk watermark is reached: only commands that free space are accepted.
+        /// The disk is too full for this proposal. Commands that free space are still accepted.
         DISK_FULL(2),
         /// The journal of this process is closed after a failed sync; the node must be restarted.
         JOURNAL_FAILED(3),

@@ -350,6 +350,16 @@ public final class RaftGroups implements AutoCloseable {
         }
     }
 
+    /// Makes a group reject the proposals that store messages.
+    ///
+    /// @param reason the error message for clients, or `null` to accept them again
+    public void setMessageRejection(int group, @Nullable String reason) {
+        GroupRunner runner = hosted.find(group);
+        if (runner != null) {
+            runner.group().proposals.setMessageRejection(reason);
+        }
+    }
+
     /// Whether any group is in the state [DiskQuorum#MAJORITY_IS_LOW].
     public boolean isQuorumDiskLow() {
         return hosted.all().stream()

@@ -141,7 +141,11 @@ public interface Journal extends AutoCloseable {
     /// may use the reserve.
     boolean isFull();
 
-    /// Updates [#isFull]. The journal notices a full disk only when it syncs, so call this before
+    /// Whether free disk space is below the watermark plus the [reserve][JournalConfig#reserveBytes].
+    /// The journal still accepts all records until it [is full][#isFull].
+    boolean isLow();
+
+    /// Updates [#isFull] and [#isLow]. The journal notices a full disk only when it syncs, so call this before
     /// writing much to other files. Any thread.
     void checkFreeSpace();
 

@@ -6,7 +6,8 @@ import io.mainstay.common.Check;
 ///     existing journal keeps its size: the default then means that size, and any other value is
 ///     rejected
 /// @param watermarkBytes the free disk space below which only records that free space are accepted
-public record JournalConfig(int segmentBytes, long watermarkBytes) {
+/// @param reserveBytes the space above the watermark that messages may not use
+public record JournalConfig(int segmentBytes, long watermarkBytes, long reserveBytes) {
 
     public static final JournalConfig DEFAULT = new JournalConfig(64 << 20, 256L << 20);
 
@@ -15,5 +16,10 @@ public record JournalConfig(int segmentBytes, long watermarkBytes) {
                 segmentBytes >= 64 << 10 && segmentBytes <= 1 << 30 && segmentBytes % 4096 == 0,
                 "invalid segment size: %d bytes",
                 segmentBytes);
+    }
+
+    /// Creates a configuration without a reserve.
+    public JournalConfig(int segmentBytes, long watermarkBytes) {
+        this(segmentBytes, watermarkBytes, 0);
     }
 }

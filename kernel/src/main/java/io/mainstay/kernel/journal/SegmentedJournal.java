@@ -101,7 +101,12 @@ public final class SegmentedJournal implements Journal {
         this.segmentBytes = segmentBytes;
         this.reader = new JournalReader(disk, segmentBytes, segments);
         this.spares =
-                new SpareSegmentPool(disk, platform.clock(), segmentBytes, config.watermarkBytes());
+                new SpareSegmentPool(
+                        disk,
+                        platform.clock(),
+                        segmentBytes,
+                        config.watermarkBytes(),
+                        config.reserveBytes());
     }
 
     /// Opens or creates the journal of a data directory. The caller must call [#replay] next.
@@ -542,6 +547,16 @@ public final class SegmentedJournal implements Journal {
     @Override
     public boolean isFull() {
         return spares.isFull();
+    }
+
+    @Override
+    public boolean isLow() {
+        return spares.isLow();
+    }
+
+    /// Returns the free space below which the disk [is low][#isLow].
+    public long messageWatermarkBytes() {
+        return spares.watermarkBytes() + spares.reserveBytes();
     }
 
     @Override

@@ -67,6 +67,7 @@ final class SpareSegmentPool {
     private final Clock clock;
     private final int segmentBytes;
     private final long watermarkBytes;
+    private final long reserveBytes;
     private final Deque<Spare> ready = new ArrayDeque<>();
 
     /// Released segments in excess of [#MAX_RECYCLED]. Guarded by `this`, like `ready`.
@@ -89,14 +90,17 @@ final class SpareSegmentPool {
     private volatile long lastFillNanos;
     private volatile long lastDiskCheckNanos;
     private volatile boolean full;
+    private volatile boolean low;
 
-    SpareSegmentPool(Disk disk, Clock clock, int segmentBytes, long watermarkBytes) {
+    SpareSegmentPool(
+            Disk disk, Clock clock, int segmentBytes, long watermarkBytes, long reserveBytes) {
         this.disk = disk;
         this.clock = clock;
         this.lastDiskCheckNanos = clock.nanoTime() - DISK_CHECK_INTERVAL_NANOS;
         this.lastFillNanos = clock.nanoTime() - STEP_NANOS;
         this.segmentBytes = segmentBytes;
         this.watermarkBytes = watermarkBytes;
+        this.reserveBytes = reserveBytes;
     }
 
     /// Adopts the spare files of an earlier process, and deletes incomplete ones.
@@ -124,29 +128,37 @@ final class SpareSegmentPool {
         return full;
     }
 
-    /// Compares free space with the watermark, after deleting the surplus files if it is low.
+    /// See [Journal#isLow].
+    boolean isLow() {
+        return full || low;
+    }
+
+    /// Compares free space with the watermark and the reserve, after deleting the surplus files if
+    /// it is low.
     void checkFreeSpace() {
         try {
-            if (full || isBelowWatermark()) {
+            if (isLow() || disk.usableBytes() < watermarkBytes + reserveBytes) {
                 synchronized (stepLock) {
-                    retireRecycled();
+                    retireRecycled(watermarkBytes + reserveBytes);
+                    retireRecycled(watermarkBytes);
                     boolean more;
                     do {
                         more = shrinkSurplus(segmentBytes);
                     } while (more);
                 }
-                full = isBelowWatermark();
+                long usableBytes = disk.usableBytes();
+                full = usableBytes < watermarkBytes;
+                low = usableBytes < watermarkBytes + reserveBytes;
             }
         } catch (IOException e) {
             LOG.warn("Cannot determine the free disk space for the journal", e);
         }
     }
 
-    /// Makes surplus of the recycled segments that keep free space below the watermark. If deleting
+    /// Makes surplus of the recycled segments that keep free space below `freeBytes`. If deleting
     /// them all would not be enough, they are more useful as a reserve.
-    private synchronized void retireRecycled() throws IOException {
-        long needed =
-                Math.ceilDiv(watermarkBytes - disk.usableBytes(), segmentBytes) - surplus.size();
+    private synchronized void retireRecycled(long freeBytes) throws IOException {
+        long needed = Math.ceilDiv(freeBytes - disk.usableBytes(), segmentBytes) - surplus.size();
         if (needed <= ready.size() - MIN_SPARES) {
             for (; needed > 0; needed--) {
                 surplus.add(ready.removeLast());
@@ -160,6 +172,10 @@ final class SpareSegmentPool {
 
     long watermarkBytes() {
         return watermarkBytes;
+    }
+
+    long reserveBytes() {
+        return reserveBytes;
     }
 
     synchronized int count() {
@@ -235,12 +251,12 @@ final class SpareSegmentPool {
         lastDiskCheckNanos = now;
         try {
             shrinkSurplus(SHRINK_BYTES);
-            boolean low = isBelowWatermark();
-            if (!low && fills) {
+            boolean isBelow = isBelowWatermark();
+            if (!isBelow && fills) {
                 fill(Math.max(STEP_BYTES, backlogBytes.getAndSet(0)));
                 lastFillNanos = now;
             }
-            full = low;
+            full = isBelow;
         } catch (IOException e) {
             full = true;
             LOG.warn("Cannot create a spare journal segment; check whether the disk is full", e);

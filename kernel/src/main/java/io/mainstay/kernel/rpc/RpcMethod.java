@@ -84,6 +84,9 @@ public record RpcMethod<Q, A>(
         public static final int ROCKETMQ_MEMBERS_CHANGED = 177;
         public static final int ROCKETMQ_CLIENT_REQUEST = 178;
 
+        public static final int DISK_STATE = 280;
+        public static final int DISK_USAGE = 281;
+
         public static final int DIRECTORY_REPORT = 110;
 
         public static final int SERVICE_RESPONSE_CHUNK = 120;

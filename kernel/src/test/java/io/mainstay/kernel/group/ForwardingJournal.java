@@ -134,6 +134,11 @@ class ForwardingJournal implements Journal {
     }
 
     @Override
+    public boolean isLow() {
+        return journal.isLow();
+    }
+
+    @Override
     public JournalStats stats() {
         return journal.stats();
     }

@@ -33,7 +33,20 @@ public record NodeConfig(
         @Nullable Traces traces,
         Log log) {
 
-    public record Journal(int segmentBytes, long watermarkBytes) {}
+    /// @param reserveBytes 0 for a default that depends on the disk
+    public record Journal(int segmentBytes, long watermarkBytes, long reserveBytes) {
+        private static final long MAX_DEFAULT_RESERVE_BYTES = 2L << 30;
+
+        /// Returns the reserve on a disk of this size. The journal grows by whole segments, so a
+        /// reserve of less than two could be gone when it is reached.
+        public long reserveBytesOn(long diskBytes) {
+            return reserveBytes > 0
+                    ? reserveBytes
+                    : Math.max(
+                            2L * segmentBytes,
+                            Math.min(diskBytes / 100, MAX_DEFAULT_RESERVE_BYTES));
+        }
+    }
 
     /// @param endpoint the URL of the collector
     /// @param ratio the sampling ratio for messages and requests without a `traceparent`, 0 to 1
@@ -96,7 +109,8 @@ public record NodeConfig(
                 values.intValue("groups.data"),
                 new Journal(
                         values.intValue("journal.segment-bytes"),
-                        values.number("disk.watermark-bytes")),
+                        values.number("disk.watermark-bytes"),
+                        values.number("disk.reserve-bytes")),
                 values.intValue("amqp.memory-watermark-percent"),
                 traces(values),
                 new Log(values.text("log.format"), values.text("log.level")));

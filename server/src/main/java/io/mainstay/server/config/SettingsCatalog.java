@@ -319,7 +319,15 @@ public final class SettingsCatalog {
                         "bytes",
                         0,
                         1024 * GIB,
-                        "Free disk space below which writes are rejected."));
+                        "Free disk space below which all writes are rejected, except those that free space."));
+        to.add(
+                Setting.number(
+                        "disk.reserve-bytes",
+                        "0",
+                        "bytes",
+                        0,
+                        1024 * GIB,
+                        "Free disk space above disk.watermark-bytes that messages may not use, so that all other writes continue. 0 means 1 % of the disk, but at most 2 GiB and at least two journal segments."));
         to.add(
                 Setting.number(
                         "disk.scrub-bytes-per-second",

@@ -188,7 +188,7 @@ public final class HistorySampler implements AutoCloseable {
         set(values, HistorySeries.MEMORY_USED, alarm.memory().usedBytes());
         set(values, HistorySeries.MEMORY_LIMIT, alarm.memory().limitBytes());
         set(values, HistorySeries.MEMORY_ALARM, alarm.memory().isLow() ? 1 : 0);
-        set(values, HistorySeries.DISK_ALARM, alarm.isDiskLow() ? 1 : 0);
+        set(values, HistorySeries.DISK_ALARM, alarm.isBlockedByDisk() ? 1 : 0);
         set(values, HistorySeries.GROUPS_DOWN, groupEvents.downCount());
         try {
             set(values, HistorySeries.DISK_FREE, platform.disk().usableBytes());

@@ -101,7 +101,7 @@ public record NodeStatusProvider(
                 memory.isLow(),
                 freeBytes(),
                 diskLimitBytes,
-                alarm.isDiskLow());
+                alarm.isBlockedByDisk());
     }
 
     @Override

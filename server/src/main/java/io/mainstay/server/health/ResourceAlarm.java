@@ -1,6 +1,5 @@
 package io.mainstay.server.health;
 
-import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.platform.Threads;
 
 import org.slf4j.Logger;
@@ -11,34 +10,35 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/// Blocks publishers while free disk space is below its watermark, where the journal would reject
-/// their messages, or while memory use is above its watermark. Thread-safe.
-public final class ResourceAlarm implements PublishAlarm, AutoCloseable {
+/// Blocks all publishers of this node while their messages would be rejected for lack of disk
+/// space, or while memory use is above its watermark. Thread-safe.
+public final class ResourceAlarm implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceAlarm.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final BooleanSupplier diskFull;
-    private final BooleanSupplier quorumDiskFull;
+    private final BooleanSupplier rejectsMessages;
     private final MemoryAlarm memory;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Threads.Handle task;
     private volatile boolean diskLow;
     private volatile boolean memoryLow;
-    private volatile boolean quorumDiskLow;
+    private volatile boolean areMessagesRejected;
 
     /// @param diskFull polled ten times per second
-    /// @param quorumDiskFull whether a majority of replicas is low on disk, so that writes are
-    ///     rejected
+    /// @param rejectsMessages whether messages are rejected although this disk may not be full;
+    ///     polled as often
     public ResourceAlarm(
             BooleanSupplier diskFull,
-            BooleanSupplier quorumDiskFull,
+            BooleanSupplier rejectsMessages,
             MemoryAlarm memory,
             Threads threads) {
-        this.quorumDiskFull = quorumDiskFull;
+        this.rejectsMessages = rejectsMessages;
         this.diskFull = diskFull;
         this.memory = memory;
         this.diskLow = diskFull.getAsBoolean();
+        this.areMessagesRejected = rejectsMessages.getAsBoolean();
         this.memoryLow = memory.isLow();
         this.task = threads.every("mainstay-alarms", CHECK_INTERVAL, this::check);
     }
@@ -50,7 +50,7 @@ public final class ResourceAlarm implements PublishAlarm, AutoCloseable {
             LOG.warn(disk ? "Disk space is low" : "Disk space is no longer low");
             diskLow = disk;
         }
-        quorumDiskLow = quorumDiskFull.getAsBoolean();
+        areMessagesRejected = rejectsMessages.getAsBoolean();
         boolean low = memory.check();
         if (low != memoryLow) {
             LOG.warn("Memory is {}low: {}", low ? "" : "no longer ", memory.describe());
@@ -72,21 +72,28 @@ public final class ResourceAlarm implements PublishAlarm, AutoCloseable {
         return memory;
     }
 
-    @Override
+    public boolean isBlockedByDisk() {
+        return diskLow || areMessagesRejected;
+    }
+
     public boolean isBlocked() {
-        return diskLow || quorumDiskLow || memoryLow;
+        return isBlockedByDisk() || memoryLow;
+    }
+
+    /// Returns the reason if publishers are blocked, otherwise an empty string.
+    public String activeReason() {
+        return isBlocked() ? reason() : "";
     }
 
     /// Uses RabbitMQ's wording.
-    @Override
     public String reason() {
-        if ((diskLow || quorumDiskLow) && memoryLow) {
+        if (isBlockedByDisk() && memoryLow) {
             return "low on memory & disk";
         }
         return memoryLow ? "low on memory" : "low on disk";
     }
 
-    @Override
+    /// Registers a listener that runs on the polling thread after each change.
     public void addListener(Runnable changed) {
         listeners.add(changed);
     }

@@ -141,6 +141,7 @@ final class DomainStarter {
         services.get(TieredStorage.class).start(runtime);
         services.register(CommitGate.class, new CommitGate());
         RestoreMarker.prepareGroups(platform.disk(), groups.hosted(), core.domains());
+        DiskLimits.register(core);
         for (Domain domain : core.domains()) {
             progress.step("starting " + domain.name());
             core.parts().add(domain);
@@ -168,7 +169,7 @@ final class DomainStarter {
                                 cluster,
                                 services.get(PlacementMachine.class),
                                 directory,
-                                config.journal().watermarkBytes()),
+                                core.journal().messageWatermarkBytes()),
                         new PlacementConfig(
                                 settings.isOn("cluster.replicas"),
                                 settings.intValue("cluster.min-replication-factor"),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes the cluster to the placement controller, from `meta` and the nodes' reports.
 ///
-/// @param watermarkBytes the free space below which a node rejects writes
+/// @param watermarkBytes the free space below which a node rejects messages
 record NodeClusterProbe(
         ClusterManager cluster, FeatureGate features, GroupDirectory directory, long watermarkBytes)
         implements ClusterProbe {

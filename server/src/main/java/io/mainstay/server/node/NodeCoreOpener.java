@@ -124,7 +124,9 @@ final class NodeCoreOpener {
         SegmentedJournal journal =
                 SegmentedJournal.open(
                         new JournalConfig(
-                                config.journal().segmentBytes(), config.journal().watermarkBytes()),
+                                config.journal().segmentBytes(),
+                                config.journal().watermarkBytes(),
+                                config.journal().reserveBytesOn(platform.disk().totalBytes())),
                         platform);
         parts.add(journal);
         services.register(MemoryTree.class, memory);

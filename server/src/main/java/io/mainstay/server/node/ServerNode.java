@@ -36,6 +36,7 @@ import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.disk.DiskQuotaMonitor;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
@@ -70,6 +71,7 @@ import io.mainstay.server.health.NodeCapacity;
 import io.mainstay.server.health.NodeHealth;
 import io.mainstay.server.health.NodeMetrics;
 import io.mainstay.server.health.NodeOverview;
+import io.mainstay.server.health.NodePublishAlarm;
 import io.mainstay.server.health.NodeStatusProvider;
 import io.mainstay.server.health.PeerNodeStatsService;
 import io.mainstay.server.health.PendingPartsCheck;
@@ -271,7 +273,7 @@ public final class ServerNode implements StartedNode {
         ResourceAlarm alarm =
                 new ResourceAlarm(
                         core.journal()::isFull,
-                        core.groups()::isQuorumDiskLow,
+                        () -> DiskLimits.checkReserve(core),
                         new MemoryAlarm(
                                 new JvmMemoryProbe(),
                                 config.memoryWatermarkPercent(),
@@ -279,6 +281,7 @@ public final class ServerNode implements StartedNode {
                         core.platform().threads());
         parts.add(alarm);
         metrics.registerAlarm(alarm);
+        DiskLimits.registerMonitoring(core, metrics);
         MemoryTree tree = core.services().get(MemoryTree.class);
         core.services()
                 .get(ServiceRuntime.class)
@@ -356,7 +359,9 @@ public final class ServerNode implements StartedNode {
                         health::report,
                         memory,
                         core.platform().clock());
-        services.register(PublishAlarm.class, alarm);
+        services.register(
+                PublishAlarm.class,
+                new NodePublishAlarm(alarm, services.get(DiskQuotaMonitor.class)));
         startController(config, core, collector);
         services.register(
                 NodeStatus.class,
@@ -368,7 +373,7 @@ public final class ServerNode implements StartedNode {
                         metrics,
                         alarm,
                         vitals,
-                        config.journal().watermarkBytes(),
+                        core.journal().messageWatermarkBytes(),
                         new ProcessProbe(core.journal(), new JvmMemoryProbe()),
                         health));
         services.register(

@@ -72,13 +72,8 @@ class QueueProtocolContractTest {
         }
 
         @Override
-        public boolean isBlocked() {
-            return blocked;
-        }
-
-        @Override
-        public String reason() {
-            return "low on disk";
+        public String reason(String vhost) {
+            return blocked ? "low on disk" : "";
         }
 
         @Override

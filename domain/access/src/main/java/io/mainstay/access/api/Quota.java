@@ -22,7 +22,9 @@ public enum Quota {
     /// The estimated heap of Redis keys and scripts.
     REDIS_BYTES(11),
     /// The estimated heap of etcd and Consul keys and leases, without their history.
-    KV_BYTES(12);
+    KV_BYTES(12),
+    /// The size of the messages in queues, streams and topics on local disks, without replicas.
+    DISK_BYTES(13);
 
     /// The limit of a quota that is not set.
     public static final long UNLIMITED = Long.MAX_VALUE;

@@ -167,6 +167,9 @@ public sealed interface AccessCommand {
 
         @Override
         public int requiredLevel() {
+            if (quotas.containsKey(Quota.DISK_BYTES)) {
+                return FormatLevel.V0_5;
+            }
             return quotas.containsKey(Quota.KV_BYTES) ? FormatLevel.V0_4 : 0;
         }
     }

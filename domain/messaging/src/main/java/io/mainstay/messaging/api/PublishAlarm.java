@@ -1,31 +1,21 @@
 package io.mainstay.messaging.api;
 
-/// The resource alarm that blocks publishers when disk space or memory is low. Thread-safe.
+/// Blocks all publishers when disk space or memory is low, and those of a virtual host whose
+/// namespace has reached its disk quota. Thread-safe.
 public interface PublishAlarm {
 
-    boolean isBlocked();
-
-    /// The reason reported to clients, such as `low on disk`.
-    String reason();
+    /// Returns the reason reported to the publishers of a virtual host, such as `low on disk`; an
+    /// empty string if they are not blocked.
+    String reason(String vhost);
 
     /// Registers a listener that runs on any thread after each change.
     void addListener(Runnable listener);
-
-    /// Returns the reason if publishers are blocked, otherwise an empty string.
-    default String activeReason() {
-        return isBlocked() ? reason() : "";
-    }
 
     /// Returns an alarm that is never raised.
     static PublishAlarm never() {
         return new PublishAlarm() {
             @Override
-            public boolean isBlocked() {
-                return false;
-            }
-
-            @Override
-            public String reason() {
+            public String reason(String vhost) {
                 return "";
             }
 

@@ -8,6 +8,8 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.disk.DiskQuotaMonitor;
+import io.mainstay.kernel.disk.DiskReserveMonitor;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -201,6 +203,11 @@ public final class MessagingDomain implements Domain {
                 .ifPresent(
                         rpc -> messaging.startClusterSync(rpc, services.get(ServiceRuntime.class)));
         services.find(TieredStorage.class).ifPresent(service::useTiers);
+        services.find(DiskQuotaMonitor.class)
+                .ifPresent(
+                        quota ->
+                                messaging.useDiskLimits(
+                                        quota, services.get(DiskReserveMonitor.class)));
         // The topics domain starts after messaging, so look it up lazily.
         messaging
                 .topics()

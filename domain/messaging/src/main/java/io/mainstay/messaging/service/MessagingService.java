@@ -4,6 +4,8 @@ import io.mainstay.common.Check;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.blocks.FileBlockStore;
+import io.mainstay.kernel.disk.DiskQuotaMonitor;
+import io.mainstay.kernel.disk.DiskReserveMonitor;
 import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
@@ -331,6 +333,12 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// Call before [#start].
     void setFeatures(FeatureGate features) {
         router.setFeatures(features);
+    }
+
+    /// Call after [#start].
+    void useDiskLimits(DiskQuotaMonitor quota, DiskReserveMonitor reserve) {
+        quota.addSource(new QueueDiskUsage(queues, () -> topology().view()));
+        router.setDiskAlarm(reserve::isAnyNodeLow);
     }
 
     /// Call before [#start].

@@ -106,6 +106,11 @@ record NodeDispatcherContext(
     }
 
     @Override
+    public boolean isDiskLow() {
+        return router.isDiskLow();
+    }
+
+    @Override
     public void recordDiscard(DiscardReason reason, long count, Supplier<String> source) {
         router.discards().record(reason, count, source);
     }

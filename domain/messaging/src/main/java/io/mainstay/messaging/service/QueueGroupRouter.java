@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -60,6 +61,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     private volatile long nodeTimeoutMs;
     private volatile Supplier<Set<Integer>> lostGroups = Set::of;
     private volatile FeatureGate features = FeatureGate.at(FormatLevel.NEWEST);
+    private volatile BooleanSupplier diskAlarm = () -> false;
     private volatile DelayClock delayClock = DelayClock.GROUP_TIME;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
@@ -168,6 +170,15 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
 
     void setFeatures(FeatureGate gate) {
         features = gate;
+    }
+
+    void setDiskAlarm(BooleanSupplier alarm) {
+        diskAlarm = alarm;
+    }
+
+    /// See [DispatcherContext#isDiskLow].
+    boolean isDiskLow() {
+        return diskAlarm.getAsBoolean();
     }
 
     void setLostGroups(Supplier<Set<Integer>> source) {

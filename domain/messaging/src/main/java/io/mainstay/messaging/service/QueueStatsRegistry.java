@@ -78,7 +78,7 @@ final class QueueStatsRegistry {
     }
 
     /// Also finds the queues of delayed exchanges, which the view cannot look up by id.
-    private static LongFunction<@Nullable QueueView> lookupIn(TopologyView view) {
+    static LongFunction<@Nullable QueueView> lookupIn(TopologyView view) {
         Map<Long, QueueView> delayQueues = new HashMap<>();
         view.vhosts()
                 .forEach(

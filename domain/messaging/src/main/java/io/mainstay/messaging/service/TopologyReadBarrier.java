@@ -126,7 +126,7 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     @Override
     public void propose(Proposal proposal) {
         if (serving) {
-            group.propose(proposal);
+            QueueCommandLog.proposeTo(group, proposal);
         } else {
             proposal.completion()
                     .onComplete(

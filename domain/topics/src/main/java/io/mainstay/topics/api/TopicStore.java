@@ -107,6 +107,11 @@ public interface TopicStore {
     void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<Result<AppendedBatch>> done);
 
+    /// Like [#appendOrForward], for messages that were accepted earlier and only move, such as dead
+    /// letters. The namespace's disk quota does not stop them.
+    void appendAccepted(
+            TopicView topic, int partition, ByteBuffer batch, Consumer<Result<AppendedBatch>> done);
+
     /// Reads records by offset, on the leader.
     ///
     /// @param done called once; on the calling thread if the requested records are in memory

@@ -178,6 +178,7 @@ final class CoordinatorWriteQueue {
             writes.add(write);
         }
         proposal.onlyInTerm(term);
+        proposal.markAsBookkeeping();
         inFlight = new CompletableFuture<>();
         if (usesReserve) {
             group.proposeFreeing(proposal);

@@ -195,6 +195,15 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
+    public void appendAccepted(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<Result<AppendedBatch>> done) {
+        cluster.appendAccepted(topic, partition, batch, done);
+    }
+
+    @Override
     public void read(ReadRequest read, Consumer<ReadOutcome> done) {
         cluster.read(read, done);
     }

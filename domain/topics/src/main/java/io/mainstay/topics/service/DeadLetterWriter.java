@@ -142,7 +142,7 @@ final class DeadLetterWriter {
                 DeadLetterRecords.of(
                         origin, dead, found, clock.wallMs(), (int) maxBytes - BatchHeader.BYTES);
         CompletableFuture<Integer> written = new CompletableFuture<>();
-        topicStore.appendOrForward(
+        topicStore.appendAccepted(
                 to,
                 origin.partition() % to.partitions(),
                 batch.bytes(),

@@ -110,13 +110,8 @@ final class HeldRecordService implements HeldRecords {
             ByteBuffer batch,
             Hold hold,
             Consumer<Result<AppendedBatch>> done) {
-        store.forwarder()
-                .append(
-                        topic,
-                        partition,
-                        batch,
-                        hold.startingAt(clusterClock.read().localMs()),
-                        done);
+        store.appendWithinQuota(
+                topic, partition, batch, hold.startingAt(clusterClock.read().localMs()), done);
     }
 
     @Override

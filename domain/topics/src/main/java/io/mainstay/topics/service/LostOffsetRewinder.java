@@ -65,7 +65,8 @@ record LostOffsetRewinder(TopicNamespaces namespaces) {
                             instanceof PartitionOffsets log
                     && committed.offset() > log.end()) {
                 Commit toEnd = Commit.of(topic.partitionId(committed.partition()), log.end());
-                // Rejected if Kafka members consume the topic. They detect the truncation by its epoch.
+                // Rejected if Kafka members consume the topic. They detect the truncation by its
+                // epoch.
                 String error = namespace.groupOffsets().commit(group.name(), List.of(toEnd)).get();
                 LOG.warn(
                         "Offset {} of group '{}' in partition {} of topic '{}' is beyond the restored end {}: {}",

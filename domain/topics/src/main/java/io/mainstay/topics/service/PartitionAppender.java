@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.DiskQuota;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.runtime.LeaderCalls;
@@ -43,6 +44,7 @@ final class PartitionAppender {
     private final BatchValidationQueue validation;
     private final LeaderCalls leaders;
     private volatile @Nullable ProducerAppendHandler producers;
+    private volatile DiskQuota diskQuota = DiskQuota.NONE;
 
     PartitionAppender(
             Platform platform,
@@ -70,6 +72,17 @@ final class PartitionAppender {
                 PartitionRpcs.MARKER, (led, marker, done) -> appendMarker(led.id(), marker, done));
     }
 
+    void setDiskQuota(DiskQuota quota) {
+        diskQuota = quota;
+    }
+
+    /// Returns a rejection if the topic's namespace has reached its disk quota.
+    @Nullable Result<AppendedBatch> checkQuota(TopicView topic) {
+        return diskQuota.rejection(topic.namespace()) instanceof String exceeded
+                ? new Result.Rejected<>(AppendError.BUSY, exceeded)
+                : null;
+    }
+
     private ProducerAppendHandler producers() {
         return Check.present(producers, "The transaction store is not set");
     }
@@ -95,6 +108,8 @@ final class PartitionAppender {
         PartitionRaftGroup group = partitions.ledGroup(topic, partition);
         if (group == null) {
             done.accept(notLeaderRejection(topic, partition));
+        } else if (checkQuota(topic) instanceof Result<AppendedBatch> exceeded) {
+            done.accept(exceeded);
         } else if (minInSync) {
             appendWithMinInSync(group, topic, partition, write, done);
         } else {

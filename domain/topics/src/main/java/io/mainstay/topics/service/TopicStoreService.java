@@ -3,6 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.kernel.disk.DiskQuotaMonitor;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
@@ -19,6 +20,7 @@ import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
@@ -214,10 +216,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         .every("mainstay-topic-compaction", COMPACTION_INTERVAL, compaction::run);
     }
 
-    AppendForwarder forwarder() {
-        return forwarder;
-    }
-
     UnreadTimeLookup unreadTimes() {
         return unreadTimes;
     }
@@ -305,6 +303,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         appender.setTransactionStore(transactionStore);
     }
 
+    /// Counts the partitions against the disk quota of their namespace, and enforces it.
+    void useDiskQuota(DiskQuotaMonitor quota) {
+        appender.setDiskQuota(quota);
+        quota.addSource(new PartitionDiskUsage(lookup, topics::view));
+    }
+
     /// Writes a transaction marker to a partition, whichever node leads it.
     ///
     /// @return whether the marker is durable, or the partition was deleted
@@ -383,6 +387,29 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public void appendOrForward(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<Result<AppendedBatch>> done) {
+        appendWithinQuota(topic, partition, batch, null, done);
+    }
+
+    /// @param hold `null` to append the batch at once
+    void appendWithinQuota(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable Hold hold,
+            Consumer<Result<AppendedBatch>> done) {
+        if (appender.checkQuota(topic) instanceof Result<AppendedBatch> exceeded) {
+            done.accept(exceeded);
+        } else {
+            forwarder.append(topic, partition, batch, hold, done);
+        }
+    }
+
+    @Override
+    public void appendAccepted(
             TopicView topic,
             int partition,
             ByteBuffer batch,

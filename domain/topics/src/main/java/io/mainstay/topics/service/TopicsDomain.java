@@ -8,6 +8,7 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.disk.DiskQuotaMonitor;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -183,6 +184,7 @@ public final class TopicsDomain implements Domain {
                         elector);
         topicStore.registerCheck(context.services().get(HealthChecks.class));
         service = topicStore;
+        context.services().find(DiskQuotaMonitor.class).ifPresent(topicStore::useDiskQuota);
         context.services().find(TieredStorage.class).ifPresent(topicStore::useTiers);
         if (!topicStore.start(STARTUP_TIMEOUT)) {
             throw new IOException(

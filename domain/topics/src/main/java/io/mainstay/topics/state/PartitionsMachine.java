@@ -44,6 +44,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
@@ -223,7 +224,7 @@ public final class PartitionsMachine
     public long livePayloadBytes() {
         long bytes = 0;
         for (PartitionState partition : partitions.values()) {
-            bytes += Math.max(0, partition.payloadBytes() - tier.evictedBytes(partition.id));
+            bytes += localBytes(partition);
         }
         return bytes + held.values().stream().mapToLong(HeldBatches::payloadBytes).sum();
     }
@@ -472,5 +473,18 @@ public final class PartitionsMachine
         if (partition != null) {
             partition.forEachPayload(from, to, sink);
         }
+    }
+
+    /// Reports the bytes that each partition has on the local disk, including its held batches.
+    /// Apply thread only.
+    public void forEachLocalSize(BiConsumer<Long, Long> sizes) {
+        for (PartitionState partition : partitions.values()) {
+            sizes.accept(partition.id, localBytes(partition));
+        }
+        held.forEach((partition, batches) -> sizes.accept(partition, batches.payloadBytes()));
+    }
+
+    private long localBytes(PartitionState partition) {
+        return Math.max(0, partition.payloadBytes() - tier.evictedBytes(partition.id));
     }
 }

@@ -138,7 +138,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
             done.accept(PublishOutcome.REJECTED);
             return;
         }
-        topicStore.appendOrForward(
+        topicStore.appendAccepted(
                 view,
                 partition,
                 RecordBatchCodec.encode(records),
@@ -158,7 +158,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
             done.accept(PublishOutcome.REJECTED);
             return;
         }
-        topicStore.appendOrForward(
+        topicStore.appendAccepted(
                 view,
                 partition,
                 RecordBatchCodec.encode(producer, epoch, records),

@@ -302,13 +302,8 @@ class AmqpUsersTest {
         }
 
         @Override
-        public boolean isBlocked() {
-            return blocked;
-        }
-
-        @Override
-        public String reason() {
-            return "low on disk";
+        public String reason(String vhost) {
+            return blocked ? "low on disk" : "";
         }
 
         @Override

@@ -1158,7 +1158,7 @@ paths:
                 quotas:
                   type: object
                   description: The limit of each kind; `null` removes it.
-                  propertyNames: { enum: [topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents, redis-bytes, kv-bytes] }
+                  propertyNames: { enum: [topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents, redis-bytes, kv-bytes, disk-bytes] }
                   additionalProperties: { type: [integer, "null"], minimum: 0 }
       responses:
         "200":

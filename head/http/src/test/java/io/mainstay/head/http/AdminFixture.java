@@ -201,12 +201,7 @@ public final class AdminFixture implements AutoCloseable {
 
     private final class SettableAlarm implements PublishAlarm {
         @Override
-        public boolean isBlocked() {
-            return !alarm.isEmpty();
-        }
-
-        @Override
-        public String reason() {
+        public String reason(String vhost) {
             return alarm;
         }
 

@@ -194,6 +194,10 @@ public final class ListedConnection implements ClientConnection {
         }
     }
 
+    String vhostName() {
+        return vhost;
+    }
+
     void onAlarmChanged() {
         connection.execute(
                 () -> {

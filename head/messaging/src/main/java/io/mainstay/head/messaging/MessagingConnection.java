@@ -216,7 +216,12 @@ public abstract class MessagingConnection extends ChannelInboundHandlerAdapter
     // Backpressure.
 
     public final boolean isAlarmRaised() {
-        return listener.services().alarm().isBlocked();
+        return !alarmReason().isEmpty();
+    }
+
+    /// See [PublishAlarm#reason].
+    final String alarmReason() {
+        return listed == null ? "" : listener.services().alarm().reason(listed.vhostName());
     }
 
     public final PublisherBlocker blocker() {

@@ -1,7 +1,5 @@
 package io.mainstay.head.messaging;
 
-import io.mainstay.messaging.api.PublishAlarm;
-
 /// Blocks a connection that publishes during a resource alarm, and has its protocol notify the
 /// client. Also notifies a connection whose reads are paused because its publishes wait for a queue
 /// leader.
@@ -49,15 +47,15 @@ public final class PublisherBlocker {
     /// Re-evaluates the state, for example after the alarm is raised or cleared, and notifies the
     /// client of a change.
     void update() {
-        PublishAlarm alarm = connection.listener().services().alarm();
-        boolean shouldBlock = hasPublished && (leaderless || alarm.isBlocked());
+        String alarm = hasPublished ? connection.alarmReason() : "";
+        boolean shouldBlock = hasPublished && (leaderless || !alarm.isEmpty());
         if (shouldBlock == notified) {
             return;
         }
         notified = shouldBlock;
         blocked &= shouldBlock;
         if (shouldBlock) {
-            connection.onBlocked(alarm.isBlocked() ? alarm.reason() : LEADERLESS_REASON);
+            connection.onBlocked(alarm.isEmpty() ? LEADERLESS_REASON : alarm);
         } else {
             connection.onUnblocked();
         }

@@ -12,13 +12,8 @@ class PublisherBlockerTest {
     private final PublishAlarm alarm =
             new PublishAlarm() {
                 @Override
-                public boolean isBlocked() {
-                    return raised;
-                }
-
-                @Override
-                public String reason() {
-                    return "low on disk";
+                public String reason(String vhost) {
+                    return raised ? "low on disk" : "";
                 }
 
                 @Override

@@ -41,7 +41,7 @@ final class PublishMessageCall {
                             .formatted(exchange, request.pathParam(ManagementRoute.VHOST)));
         }
         request.checkPermission(Operation.WRITE, exchange);
-        String alarm = request.services().config().alarm().get();
+        String alarm = request.services().config().alarm().apply(request.vhost().name());
         if (!alarm.isEmpty()) {
             throw ManagementApiException.unavailable("Publishers are blocked: " + alarm);
         }

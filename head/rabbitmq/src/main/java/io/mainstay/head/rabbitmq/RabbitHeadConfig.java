@@ -6,6 +6,7 @@ import io.mainstay.head.web.WebServerConfig;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// The limits of the management API listener and the node details that it reports.
 ///
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 /// @param maxMessageBytes the maximum size of a message published through this API
 /// @param consumerTimeoutMs the ack timeout that applies if neither the queue nor a policy sets
 ///     one; 0 means none
-/// @param alarm supplies the reason why publishers are blocked, as sent to AMQP clients, or an
+/// @param alarm returns why a virtual host's publishers are blocked, as sent to AMQP clients, or an
 ///     empty string if they are not
 /// @param nodeInfo called for every response; must not block
 /// @param stopCheck checks whether the cluster keeps its quorum without this node; must not block
@@ -31,7 +32,7 @@ public record RabbitHeadConfig(
         String version,
         int maxMessageBytes,
         long consumerTimeoutMs,
-        Supplier<String> alarm,
+        UnaryOperator<String> alarm,
         Supplier<RabbitNodeInfo> nodeInfo,
         Supplier<CompletionStage<StopCheck>> stopCheck,
         PeerNodeStats peers) {}

@@ -119,7 +119,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.node().version(),
                 context.settings().intValue("amqp.message-max-bytes"),
                 context.settings().intValue("amqp.consumer-timeout-ms"),
-                context.services().get(PublishAlarm.class)::activeReason,
+                context.services().get(PublishAlarm.class)::reason,
                 () -> nodeInfo(context, startedMs),
                 () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop(),
                 context.services().get(PeerNodeStats.class));

@@ -144,7 +144,7 @@ final class RabbitFixture implements AutoCloseable {
                         "0.1.0",
                         1 << 20,
                         1_800_000,
-                        () -> alarm,
+                        _ -> alarm,
                         this::nodeInfo,
                         () -> CompletableFuture.completedFuture(stopCheck),
                         () ->

@@ -1,17 +1,17 @@
 package io.mainstay.it.system.restore;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.admin.Admin;
 import static io.mainstay.it.system.restore.RestoreWitness.TIMEOUT;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestNode;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -116,7 +116,9 @@ final class KafkaWitness implements RestoreWitness.Clients {
         awaitConsumed(kept);
         // As if the partition's replica were older than that of the offsets.
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            admin.alterConsumerGroupOffsets("ahead", Map.of(PARTITION, new OffsetAndMetadata(150))).all().get();
+            admin.alterConsumerGroupOffsets("ahead", Map.of(PARTITION, new OffsetAndMetadata(150)))
+                    .all()
+                    .get();
         }
         transactional.initTransactions();
         transactional.beginTransaction();
@@ -135,7 +137,10 @@ final class KafkaWitness implements RestoreWitness.Clients {
         awaitConsumed(send("new" + restores + "-", 300 * restores));
         if (restores == 1) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-                var offsets = admin.listConsumerGroupOffsets("ahead").partitionsToOffsetAndMetadata().get();
+                var offsets =
+                        admin.listConsumerGroupOffsets("ahead")
+                                .partitionsToOffsetAndMetadata()
+                                .get();
                 assertThat(offsets.get(PARTITION).offset()).isEqualTo(100);
             }
             assertThatThrownBy(transactional::commitTransaction)

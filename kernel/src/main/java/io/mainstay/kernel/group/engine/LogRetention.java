@@ -131,14 +131,14 @@ final class LogRetention {
     /// Keeps an idle group from retaining old segments while other groups fill the disk. If its log
     /// start and election state records are far behind the journal's end, it rewrites them. It also
     /// deletes the log prefix that it keeps for followers: once the journal has grown further, or at
-    /// once below the disk watermark, where the journal may never grow.
+    /// once if the disk is low, where the journal may never grow.
     private void rewriteIfIdle() throws IOException {
         long before = group.journal.end();
         if (before - retainedFrom <= group.snapshotLogBytes || releaseTo >= 0) {
             return;
         }
         if (group.log.startOffset() < group.snapshotOffset) {
-            if (before - snapshotAt <= group.snapshotLogBytes && !group.journal.isFull()) {
+            if (before - snapshotAt <= group.snapshotLogBytes && !group.journal.isLow()) {
                 return;
             }
             deleteLogBefore(snapshots.latestFor(group.snapshotOffset));

@@ -71,6 +71,11 @@ public record ProposalAdmission(ProposalTarget group, ProposalQueue queue, long 
                     Reason.DISK_FULL,
                     "write rejected: free disk space on a majority of replicas is below disk.watermark-bytes, so only writes that free space are accepted");
         }
+        if (!freeing
+                && queue.messageRejection() instanceof String reason
+                && proposal.storesMessages()) {
+            return new ProposalOutcome.Rejected(Reason.DISK_FULL, reason);
+        }
         if (!freeing && queue.pendingBytes() + proposal.bytes() > maxPendingBytes) {
             return new ProposalOutcome.Rejected(
                     Reason.OVERLOADED,

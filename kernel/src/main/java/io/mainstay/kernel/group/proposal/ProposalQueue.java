@@ -31,6 +31,7 @@ public final class ProposalQueue {
     private final ProposalForwarder forwarder;
 
     private volatile DiskQuorum diskQuorum = DiskQuorum.OWN_DISK_DECIDES;
+    private volatile @Nullable String messageRejection;
     private volatile boolean closed;
 
     /// @param maxPendingBytes max bytes of uncompleted proposals
@@ -62,6 +63,15 @@ public final class ProposalQueue {
 
     public void setDiskQuorum(DiskQuorum disks) {
         diskQuorum = disks;
+    }
+
+    /// Returns why [messages][Proposal#storesMessages] are rejected, or null if they are accepted.
+    @Nullable String messageRejection() {
+        return messageRejection;
+    }
+
+    public void setMessageRejection(@Nullable String reason) {
+        messageRejection = reason;
     }
 
     /// Queues a proposal for this replica to append, or rejects it.

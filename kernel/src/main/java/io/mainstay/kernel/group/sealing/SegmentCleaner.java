@@ -252,7 +252,7 @@ final class SegmentCleaner {
                             .filter(each -> !store.isCorrupt(each))
                             .limit(MERGED_SEGMENTS)
                             .toList();
-            if (tiny.size() == MERGED_SEGMENTS && !steps.journal.isFull()) {
+            if (tiny.size() == MERGED_SEGMENTS && !steps.journal.isLow()) {
                 return rewrite(tiny);
             }
         }

@@ -59,7 +59,7 @@ final class SegmentCompactor {
 
     private boolean isNeeded() {
         return garbageBytes()
-                > (steps.journal.isFull()
+                > (steps.journal.isLow()
                         ? 0
                         : bytes() * MAX_GARBAGE_SHARE + steps.policy.tailBytes());
     }
@@ -96,7 +96,7 @@ final class SegmentCompactor {
     private List<LinkedFileUsage.Link> sparsestLinks(
             double share, Predicate<LinkedFileUsage.Link> filter) {
         LinkedFileUsage.SparseFile file = stores.links().sparsest(steps.journal.stats(), filter);
-        double minShare = steps.journal.isFull() ? LOW_DISK_GARBAGE_SHARE : MAX_GARBAGE_SHARE;
+        double minShare = steps.journal.isLow() ? LOW_DISK_GARBAGE_SHARE : MAX_GARBAGE_SHARE;
         return file != null && file.garbageShare() > Math.max(share, minShare)
                 ? file.links()
                 : List.of();

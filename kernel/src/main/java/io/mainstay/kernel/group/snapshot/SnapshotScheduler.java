@@ -275,7 +275,7 @@ public final class SnapshotScheduler {
                 && (stateBytes <= CHEAP_STATE_BYTES
                         || bytesSinceSnapshot >= stateBytes / STATE_PER_LOG_BYTE
                         || retainedPayloadBytes - machines.livePayloadBytes() >= stateBytes
-                        || group.journal().isFull()
+                        || group.journal().isLow()
                         || age.dividedBy(MAX_INTERVALS).compareTo(interval) >= 0);
     }
 

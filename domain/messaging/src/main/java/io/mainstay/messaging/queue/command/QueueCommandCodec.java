@@ -219,6 +219,17 @@ public final class QueueCommandCodec {
         return DelayStart.of(targets) == DelayStart.NONE ? VERSION : DelayStart.LEVEL;
     }
 
+    /// Whether an encoded command has a message, or a part of one.
+    public static boolean hasMessage(ByteBuffer command) {
+        return switch (command.get(command.position())) {
+            case PUBLISH, CHUNK, CHUNKED, ONCE, HANDOFF -> true;
+            case HELD ->
+                    hasMessage(
+                            command.duplicate().position(command.position() + HELD_HEADER_BYTES));
+            default -> false;
+        };
+    }
+
     private static ByteBuffer encodeHeld(long process, long transaction, ByteBuffer command) {
         ByteBuffer bytes = ByteBuffer.allocate(HELD_HEADER_BYTES + command.remaining());
         writeHeldHeader(bytes, process, transaction);

@@ -39,6 +39,9 @@ final class PublishProposalBatch implements Proposal.Completion {
     /// Whether it waits for the group's earlier batches, because other groups send the same chunk.
     boolean goesAlone;
 
+    /// Whether it takes messages, rather than other commands.
+    boolean isForMessages;
+
     /// Whether the group commit that it joined has started.
     boolean isDue;
 

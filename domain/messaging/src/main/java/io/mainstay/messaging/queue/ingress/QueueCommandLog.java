@@ -3,12 +3,14 @@ package io.mainstay.messaging.queue.ingress;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
 /// The raft log that [QueueIngress] proposes to: either the local replica's, or the leader's on
 /// whichever node that is.
 public interface QueueCommandLog {
 
-    /// See [RaftGroup#propose].
+    /// See [RaftGroup#propose]. A proposal without messages only settles them or completes a
+    /// transaction, so it is accepted when the disk is full.
     void propose(Proposal proposal);
 
     /// Proposes a batch of messages.
@@ -32,11 +34,20 @@ public interface QueueCommandLog {
     /// See [RaftGroup#proposeFreeing].
     void proposeFreeing(Proposal proposal);
 
+    /// Implements [#propose] on the group's leader.
+    static void proposeTo(RaftGroup group, Proposal proposal) {
+        if (proposal.anyCommand((_, command) -> QueueCommandCodec.hasMessage(command))) {
+            group.propose(proposal);
+        } else {
+            group.proposeFreeing(proposal);
+        }
+    }
+
     static QueueCommandLog of(RaftGroup group) {
         return new QueueCommandLog() {
             @Override
             public void propose(Proposal proposal) {
-                group.propose(proposal);
+                proposeTo(group, proposal);
             }
 
             @Override

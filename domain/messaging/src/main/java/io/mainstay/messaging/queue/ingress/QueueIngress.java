@@ -206,7 +206,7 @@ public final class QueueIngress {
         ByteBuffer encoded = QueueCommandCodec.encode(command);
         int bytes = encoded.remaining();
         synchronized (lock) {
-            PublishProposalBatch batch = batchWithSpace(bytes);
+            PublishProposalBatch batch = batchWithSpace(bytes, false);
             batch.begin(QueueCommandCodec.version(command), bytes).put(encoded);
             batch.add(sink, listener, 0, bytes, durability);
         }
@@ -275,12 +275,20 @@ public final class QueueIngress {
 
     /// Returns a batch with space for a command of this size. The caller holds `lock`.
     private PublishProposalBatch batchWithSpace(int bytes) {
+        return batchWithSpace(bytes, true);
+    }
+
+    /// Keeps other commands apart from messages, with which a full disk would reject them.
+    private PublishProposalBatch batchWithSpace(int bytes, boolean forMessages) {
         PublishProposalBatch batch = openBatch;
-        if (batch == null || !batch.fits(bytes + QueueCommandCodec.NUMBERED_BYTES)) {
+        if (batch == null
+                || batch.isForMessages != forMessages
+                || !batch.fits(bytes + QueueCommandCodec.NUMBERED_BYTES)) {
             if (batch != null) {
                 fullBatches.add(batch);
             }
             batch = newBatch(Math.max(lastBytes, bytes + 64));
+            batch.isForMessages = forMessages;
             openBatch = batch;
         }
         return batch;

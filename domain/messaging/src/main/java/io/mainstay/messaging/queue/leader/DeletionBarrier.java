@@ -34,6 +34,10 @@ final class DeletionBarrier {
         }
     }
 
+    int pendingCount() {
+        return pending.size();
+    }
+
     /// Returns false if there is nothing to wait for; `then` does not run in that case.
     ///
     /// @param then also runs if the queue closes

@@ -96,6 +96,11 @@ public interface DispatcherContext {
         return 60_000;
     }
 
+    /// Whether some raft group may reject messages for lack of disk space.
+    default boolean isDiskLow() {
+        return false;
+    }
+
     /// Whether a node that may be alive has been unreachable for less than [#nodeTimeoutMs].
     default boolean hasSilentNode() {
         return false;

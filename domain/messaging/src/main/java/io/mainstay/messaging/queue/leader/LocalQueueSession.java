@@ -18,6 +18,7 @@ import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.platform.DiscardReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -232,11 +233,17 @@ public final class LocalQueueSession implements LeaderSession {
                     String problem = target.deleteBlocker(ifUnused, ifEmpty);
                     if (problem.isEmpty()
                             && target instanceof LeaderQueue source
-                            && source != awaited
-                            && source.deletionBarrier.await(
-                                    () -> checkDelete(queue, ifUnused, ifEmpty, source, done),
-                                    () -> rejectDelete(source, done))) {
-                        return;
+                            && source != awaited) {
+                        if (dispatcher.context().isDiskLow() && !ifEmpty) {
+                            // The dead letters may wait for the space that this request frees.
+                            source.recordDiscard(
+                                    DiscardReason.DEAD_LETTER_DISK_FULL,
+                                    source.deletionBarrier.pendingCount());
+                        } else if (source.deletionBarrier.await(
+                                () -> checkDelete(queue, ifUnused, ifEmpty, source, done),
+                                () -> rejectDelete(source, done))) {
+                            return;
+                        }
                     }
                     CountOutcome outcome =
                             problem.isEmpty()

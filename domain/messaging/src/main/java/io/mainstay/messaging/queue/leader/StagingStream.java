@@ -262,7 +262,9 @@ final class StagingStream extends StreamQueue {
 
     @Override
     String deleteBlocker(boolean ifUnused, boolean ifEmpty) {
-        return stats().ready() > 0 && (ifEmpty || status == Status.UNAVAILABLE)
+        // On a full disk they may wait for the space that the deletion frees.
+        boolean canWait = status == Status.UNAVAILABLE && !dispatcher.context().isDiskLow();
+        return stats().ready() > 0 && (ifEmpty || canWait)
                 ? "has messages that are not in its topic yet"
                 : "";
     }

@@ -49,7 +49,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         /// The number of times the proposal was sent under its current number.
         int attempts;
 
-        /// The leader's final rejection, held until all earlier proposals have a response.
+        /// The leader's rejection for a full disk, held until all earlier proposals have a response.
         ProposalOutcome.@Nullable Rejected rejection;
 
         /// The call number of the latest attempt. Responses to earlier attempts are ignored.
@@ -155,6 +155,18 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         for (PendingProposal first = inFlight.peek();
                 first != null && first.rejection != null;
                 first = inFlight.peek()) {
+            if (first.attempts > 1) {
+                // An earlier attempt may be in the log, and so may the proposals behind it.
+                // Resending
+                // until there is space would stall the purges and deletes that wait for them.
+                ProposalOutcome unknown = new ProposalOutcome.Unknown(first.rejection.message());
+                for (PendingProposal item : inFlight) {
+                    completions.add(() -> item.proposal.completion().onComplete(unknown));
+                }
+                inFlight.clear();
+                removed = true;
+                break;
+            }
             ProposalOutcome rejection = first.rejection;
             Proposal proposal = inFlight.remove().proposal;
             completions.add(() -> proposal.completion().onComplete(rejection));
@@ -187,9 +199,8 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
                 }
                 yield null;
             }
-            // On a first attempt, the proposal cannot be in the log already.
             case ProposalOutcome.Rejected(Reason reason, String _)
-                    when reason == Reason.DISK_FULL && item.attempts == 1 ->
+                    when reason == Reason.DISK_FULL ->
                     outcome;
             default -> {
                 channel.onDisconnected();

@@ -47,6 +47,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 
 /// The state machine for the queues of one raft group. A message's bytes stay in the group's
@@ -241,6 +242,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public long livePayloadBytes() {
         return payloads.liveBytes();
+    }
+
+    /// Reports the bytes that each queue and delayed exchange has on the local disk.
+    public void forEachLocalSize(BiConsumer<Long, Long> sizes) {
+        payloads.forEachLocalSize(sizes);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.kernel.tier.PayloadTier;
 
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// Finds the payloads that the state of a [QueueMachine] refers to, so that the payload store keeps
 /// them and tiered storage can offload them. A queue's evicted messages need no local payload.
@@ -82,6 +83,30 @@ final class QueuePayloads {
                             + delayed.messages() * StateMachine.PAYLOAD_OVERHEAD_BYTES;
         }
         return Math.max(0, bytes);
+    }
+
+    /// Reports the bytes of each queue and delayed exchange, without those in the object store.
+    void forEachLocalSize(BiConsumer<Long, Long> sizes) {
+        for (QueueState queue : queues.values()) {
+            long bytes = -tier.evictedBytes(queue.id);
+            for (PriorityLevel level : queue.levels.values()) {
+                bytes += sizeOf(level.live, level.storedBytes, level.bytes);
+            }
+            sizes.accept(queue.id, Math.max(0, bytes));
+        }
+        delayedExchanges.forEach(
+                (id, delayed) ->
+                        sizes.accept(
+                                id,
+                                sizeOf(
+                                        delayed.messages(),
+                                        delayed.storedBytes(),
+                                        delayed.bytes())));
+    }
+
+    /// The stored bytes lack the bodies that are chunked, and the body bytes lack the headers.
+    private static long sizeOf(long messages, long storedBytes, long bodyBytes) {
+        return Math.max(storedBytes, bodyBytes) + messages * StateMachine.PAYLOAD_OVERHEAD_BYTES;
     }
 
     long lowestAddressOf(long owner) {

@@ -73,6 +73,21 @@ class RemoteCommandLogTest implements SessionLink, QueueClusterView {
         assertThat(completed).containsExactly("a rejected", "b rejected");
     }
 
+    @Test
+    void resentMessagesFailIfTheNextLeaderHasNoSpace() {
+        publish("a", "b");
+        log.onOpened();
+        assertThat(sent).hasSize(4);
+
+        respond(2, FULL);
+
+        assertThat(completed).containsExactly("a rejected", "b rejected");
+        assertThat(sent).as("b may be in the log, and must not get a new number").hasSize(4);
+        publish("c");
+        assertThat(sent.getLast().number()).isEqualTo(1);
+        assertThat(sent.getLast().sender()).isNotEqualTo(sent.getFirst().sender());
+    }
+
     @Override
     public void sendRequest(int node, ByteBuffer frame) {
         if (SessionRequest.CODEC.decode(new FrameSplitter().reassemble(frame).bytes())

@@ -122,7 +122,10 @@ final class NamespaceCalls {
                                 request.respond(
                                         200, toJson(name, quotas, usersByHome(request), counts));
                             });
-            usage.of(name).exceptionally(_ -> usage.withoutGroups(name)).thenAccept(response);
+            usage.of(name)
+                    .exceptionally(_ -> usage.withoutGroups(name))
+                    .thenApply(counts -> usage.withDiskBytes(name, counts))
+                    .thenAccept(response);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.common.DiskQuota;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.Coordination;
@@ -94,6 +95,15 @@ final class NamespaceUsage {
                                             usage.put(kind, count.resultNow().longValue()));
                             return usage;
                         });
+    }
+
+    /// Adds the size of the namespace's messages. It lags, and so cannot show that there are none.
+    Map<String, Long> withDiskBytes(String namespace, Map<String, Long> counts) {
+        Map<String, Long> usage = new TreeMap<>(counts);
+        if (context.find(DiskQuota.class) instanceof DiskQuota disk) {
+            usage.put(Quota.DISK_BYTES.externalName(), disk.usedBytes(namespace));
+        }
+        return usage;
     }
 
     /// Returns whether a transaction of the namespace is retained, even one that has ended.

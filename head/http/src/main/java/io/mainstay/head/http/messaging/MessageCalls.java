@@ -32,7 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Publishes (`publish`), peeks at or dequeues (`queues/{queue}/messages`) and moves
 /// (`queues/{queue}/move`) messages through the admin API. Message bodies are application data, so
@@ -58,8 +58,8 @@ final class MessageCalls {
 
     private MessageCalls() {}
 
-    /// @param alarm the reason why publishers are blocked; empty if they are not
-    static List<AdminRoute> routes(MessagingCallSupport support, Supplier<String> alarm) {
+    /// @param alarm returns why a virtual host's publishers are blocked; empty if they are not
+    static List<AdminRoute> routes(MessagingCallSupport support, UnaryOperator<String> alarm) {
         String messages = "/api/v1/messaging/queues/{queue}/messages";
         String publish = "/api/v1/messaging/publish";
         return List.of(
@@ -105,9 +105,9 @@ final class MessageCalls {
     }
 
     private static MessagingCallSupport.VhostHandler unlessBlocked(
-            Supplier<String> alarm, MessagingCallSupport.VhostHandler publish) {
+            UnaryOperator<String> alarm, MessagingCallSupport.VhostHandler publish) {
         return (request, messaging, vhost) -> {
-            String reason = alarm.get();
+            String reason = alarm.apply(vhost.name());
             if (reason.isEmpty()) {
                 publish.run(request, messaging, vhost);
             } else {
