@@ -97,10 +97,11 @@ class RestoreSystemTest {
                 cluster.close();
 
                 run("cluster", "recover", "--data", directory.resolve("n1/data"), "--yes");
+                // Kafka clients that never bootstrap again know only the nodes that they saw last.
                 try (EmbeddedNode survivor =
                         EmbeddedNode.start(
                                 directory.resolve("n1"),
-                                inPlaceOf(cluster.node(1), "node.id=n1"))) {
+                                inPlaceOf(cluster.node(2), "node.id=n1"))) {
                     clients.afterRestore(survivor);
                 }
             }

@@ -61,6 +61,7 @@ public final class DiskReserveMonitor {
 
     private volatile DiskState own = new DiskState(false, false);
     private volatile boolean blocksPublishers;
+    private volatile boolean hasRejectingGroup;
 
     /// @param diskProbe returns whether this node is low; called on every tick
     public DiskReserveMonitor(
@@ -103,9 +104,9 @@ public final class DiskReserveMonitor {
         return blocksPublishers;
     }
 
-    /// Whether some raft group of the cluster may reject messages.
-    public boolean isAnyNodeLow() {
-        return own.low() || !lowPeers.isEmpty();
+    /// Whether a group on this node rejects messages, or a replicated group on any node.
+    public boolean rejectsMessages() {
+        return hasRejectingGroup || lowPeers.values().stream().anyMatch(LowPeer::isNeeded);
     }
 
     /// Called ten times a second.
@@ -122,7 +123,7 @@ public final class DiskReserveMonitor {
         if (isLow || wasLow) {
             rpc.transport().others().forEach(node -> rpc.call(node, REPORT, own, _ -> {}));
         }
-        boolean blocks = isLow;
+        boolean blocks = false;
         for (GroupStatus group : hosted) {
             if (GroupKind.of(group.id()).holdsMessages()) {
                 String rejection = rejectionOf(group.voters());
@@ -130,10 +131,11 @@ public final class DiskReserveMonitor {
                 blocks |= rejection != null;
             }
         }
+        hasRejectingGroup = blocks;
         if (hosted.stream().noneMatch(group -> GroupKind.DATA.has(group.id()))) {
             blocks |= lowPeers.values().stream().anyMatch(LowPeer::isNeeded);
         }
-        blocksPublishers = blocks;
+        blocksPublishers = blocks || isLow;
     }
 
     private boolean needsThisNode(GroupStatus group) {

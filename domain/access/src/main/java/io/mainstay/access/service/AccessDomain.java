@@ -6,6 +6,7 @@ import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
+import io.mainstay.common.KnownNamespaces;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.domain.Domain;
@@ -65,6 +66,7 @@ public final class AccessDomain implements Domain {
                                 groups.meta().status().role() == RaftGroup.Role.LEADER
                                         && context.placement().isEnabled(Feature.MONITOR_ROLE));
         context.services().get(ServiceRuntime.class).every(ServiceRuntime.TICK, viewers::tick);
+        context.services().register(KnownNamespaces.class, access::hasNamespace);
         context.services().register(AccessKeys.class, new AccessKeyService(machine, access));
         context.services()
                 .register(

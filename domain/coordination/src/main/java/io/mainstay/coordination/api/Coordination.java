@@ -24,7 +24,7 @@ public interface Coordination {
 
     /// Returns the same tree for another namespace.
     ///
-    /// @param namespace one that exists, because the instance is kept
+    /// @param namespace one that exists; the instance is valid until it is deleted
     Coordination in(String namespace);
 
     String namespace();

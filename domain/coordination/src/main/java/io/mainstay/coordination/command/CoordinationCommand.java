@@ -146,6 +146,12 @@ public sealed interface CoordinationCommand {
     @Since(FormatLevel.V0_3)
     record BindSession(long session, int generation) implements CoordinationCommand {}
 
+    /// Removes a namespace with its root znode and its sessions, unless it has anything else. A new
+    /// namespace of this name must not inherit the root's data and ACL.
+    @Tag(17)
+    @Since(FormatLevel.V0_5)
+    record RemoveNamespace(String namespace) implements CoordinationCommand {}
+
     int WRITE = 4;
     int IN_NAMESPACE = 15;
 

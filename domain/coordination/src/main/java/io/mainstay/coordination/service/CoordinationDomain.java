@@ -3,6 +3,7 @@ package io.mainstay.coordination.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.KnownNamespaces;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceQuota;
@@ -15,6 +16,7 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
+import io.mainstay.coordination.api.CoordinationNamespaces;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.EnsembleMembers;
@@ -35,6 +37,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
@@ -206,6 +209,17 @@ public final class CoordinationDomain implements Domain {
                         tree(CoordinationTrees.DEFAULT_TREE), "The default tree does not exist");
         context.services().register(CoordinationTrees.class, this::tree);
         context.services().register(Coordination.class, usual);
+        var remover =
+                new TreeNamespaceRemover(
+                        trees.values().stream()
+                                .map(tree -> Check.present(tree.service, "not started"))
+                                .toList(),
+                        context.placement(),
+                        context.services().get(KnownNamespaces.class));
+        context.services().register(CoordinationNamespaces.class, remover);
+        context.services()
+                .get(ServiceRuntime.class)
+                .every(TreeNamespaceRemover.TICK, remover::tick);
         context.services().register(EnsembleMembers.class, this::nodes);
         context.services().register(TreeQuorums.class, tree -> quorum(groups, tree));
         context.services()

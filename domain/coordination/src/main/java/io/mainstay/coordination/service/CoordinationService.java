@@ -1,5 +1,7 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.KnownNamespaces;
+import io.mainstay.common.NamespaceCache;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.Result;
@@ -51,9 +53,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -85,7 +85,7 @@ public final class CoordinationService implements Coordination {
     private final CoordinationService base;
 
     /// The instances for the other namespaces; shared by all.
-    private final Map<String, CoordinationService> others;
+    private final NamespaceCache<CoordinationService> others;
 
     private final NamespaceCommands scope;
     private final ZnodeWriteService writes;
@@ -124,7 +124,7 @@ public final class CoordinationService implements Coordination {
         this.limits = limits;
         this.state = machine.defaultNamespace();
         this.base = this;
-        this.others = new ConcurrentHashMap<>();
+        this.others = new NamespaceCache<>(namespace -> new CoordinationService(this, namespace));
         this.scope = NamespaceCommands.inDefault(quotas);
         this.containersSweptAt = platform.clock().nanoTime();
         this.sweepTicks =
@@ -186,7 +186,7 @@ public final class CoordinationService implements Coordination {
         if (namespace.equals(NamespaceName.DEFAULT)) {
             return base;
         }
-        return others.computeIfAbsent(namespace, _ -> new CoordinationService(base, namespace));
+        return others.get(namespace);
     }
 
     @Override
@@ -201,6 +201,33 @@ public final class CoordinationService implements Coordination {
         base.tickNamespace(now);
         for (String namespace : machine.otherNamespaces()) {
             in(namespace).tickNamespace(now);
+        }
+    }
+
+    /// Replies whether the namespace is gone; see [CoordinationCommand.RemoveNamespace].
+    void removeNamespace(String namespace, Consumer<Result<Object>> done) {
+        submitShared(new CoordinationCommand.RemoveNamespace(namespace), true, done);
+    }
+
+    /// Frees the memory of deleted namespaces. Call it periodically on the instance for `default`.
+    void releaseDeleted(KnownNamespaces known) {
+        for (String namespace : machine.otherNamespaces()) {
+            if (!known.exists(namespace)) {
+                group.execute(() -> release(namespace, known), () -> {});
+            }
+        }
+    }
+
+    private void release(String namespace, KnownNamespaces known) {
+        if (machine.isTransient(namespace)) {
+            others.removeIfDeleted(
+                    namespace,
+                    known,
+                    () -> {
+                        // In this order, so that a new state never gets the old listener.
+                        watches.forget(namespace);
+                        machine.forget(namespace);
+                    });
         }
     }
 

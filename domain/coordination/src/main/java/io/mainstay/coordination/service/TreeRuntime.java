@@ -43,10 +43,7 @@ final class TreeRuntime {
 
     /// Returns the number of watches in all namespaces.
     long watchCount() {
-        return watches.count()
-                + machine.otherNamespaces().stream()
-                        .mapToLong(name -> watches.in(name).count())
-                        .sum();
+        return watches.totalCount();
     }
 
     void tick() {

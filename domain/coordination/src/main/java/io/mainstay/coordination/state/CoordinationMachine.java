@@ -147,7 +147,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// Applies a command. The reply is a [SessionOutcome], [WriteOutcome], [ImportOutcome] or
     /// [LockOutcome]. For a counter it is the new value as a [Long], [BelowFloor] or [#NO_VALUE].
-    /// For an addition to a Bloom filter it is the number of additions or [#NO_VALUE].
+    /// For an addition to a Bloom filter it is the number of additions or [#NO_VALUE]. For a removal
+    /// it is a [Boolean].
     @Override
     public Applied<Object> apply(long offset, long timeMs, CoordinationCommand command) {
         return Applied.of(apply(base, NamespaceQuota.UNLIMITED, timeMs, command));
@@ -177,6 +178,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             case AddToFilter add ->
                     orNoValue(state.filters.add(add.filter(), add.expected(), add.hashes()));
             case RemoveFilter removal -> state.filters.remove(removal.filter());
+            case CoordinationCommand.RemoveNamespace(String name) -> remove(name);
         };
     }
 
@@ -191,6 +193,33 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             }
         }
         return state;
+    }
+
+    private boolean remove(String name) {
+        NamespaceState state = stored.get(name);
+        if (state == null || !state.isEmpty()) {
+            return state == null;
+        }
+        for (SessionState session : List.copyOf(sessions.values())) {
+            if (session.namespace.equals(name)) {
+                sessions.remove(session.id);
+                changedSessions.add(session.id);
+            }
+        }
+        stored.remove(name).clear();
+        changedNamespaces.add(state);
+        advanceZxid(zxid() + 1);
+        return true;
+    }
+
+    /// Returns whether a namespace is only in this node's memory, for readers. Apply thread only.
+    public boolean isTransient(String name) {
+        return !stored.containsKey(name) && !changedNamespaces.contains(namespaces.get(name));
+    }
+
+    /// Frees a [transient][#isTransient] namespace. Apply thread only.
+    public void forget(String name) {
+        namespaces.remove(name);
     }
 
     private SessionOutcome open(NamespaceState state, OpenSession open) {

@@ -252,7 +252,12 @@ public final class NamespaceState {
         }
     }
 
-    /// Empties the namespace before a snapshot is loaded.
+    boolean isEmpty() {
+        return tree.count() == ZnodeTree.SYSTEM_ZNODES
+                && locks.heapBytes() + filters.heapBytes() == 0;
+    }
+
+    /// Empties the namespace, when it is removed or before a snapshot is loaded.
     void clear() {
         tree = ZnodeTree.empty();
         expirablePaths.clear();

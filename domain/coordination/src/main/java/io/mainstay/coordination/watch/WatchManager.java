@@ -74,6 +74,16 @@ public final class WatchManager implements TreeListener {
                 : namespaces.computeIfAbsent(namespace, _ -> new WatchManager(pool, this));
     }
 
+    /// Returns the number of watches in all namespaces. Call it on the manager of `default`.
+    public long totalCount() {
+        return count() + namespaces.values().stream().mapToLong(WatchManager::count).sum();
+    }
+
+    /// Frees the manager of a deleted namespace. Call it on the manager of `default`.
+    public void forget(String namespace) {
+        namespaces.remove(namespace);
+    }
+
     /// Reads the shared zxid first: every change up to it is then in the tree.
     private ZnodeTree published() {
         if (base == null) {

@@ -59,6 +59,8 @@ class CoordinationSimulationTest {
                 command =
                         new CoordinationCommand.InNamespace(
                                 command, "team" + random.nextInt(2), 2 + random.nextInt(8));
+            } else if (random.nextInt(10) == 0) {
+                command = new CoordinationCommand.RemoveNamespace("team" + random.nextInt(2));
             }
             return new Command(
                     MachineId.COORDINATION,

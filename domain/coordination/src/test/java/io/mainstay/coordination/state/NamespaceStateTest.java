@@ -178,4 +178,21 @@ class NamespaceStateTest {
         assertThat(machine.namespace("a").locks()).isEmpty();
         assertThat(machine.znodeCount()).isEqualTo(ZnodeTree.SYSTEM_ZNODES);
     }
+
+    @Test
+    void onlyAnEmptyNamespaceIsRemovedAndItsSessionsEnd() {
+        long session = open("a");
+        apply("a", lock(session, "x"));
+        var removal = new CoordinationCommand.RemoveNamespace("a");
+        assertThat(MachineTestSession.apply(machine, 1_000, removal)).isEqualTo(false);
+
+        apply("a", new CoordinationCommand.Release(session, "x", "-"));
+        assertThat(MachineTestSession.apply(machine, 1_000, removal)).isEqualTo(true);
+        assertThat(machine.isTransient("a")).isFalse();
+        machine.publish(0);
+
+        assertThat(machine.isTransient("a")).isTrue();
+        assertThat(machine.sessions()).isEmpty();
+        assertThat(machine.znodeCount()).isEqualTo(ZnodeTree.SYSTEM_ZNODES);
+    }
 }

@@ -45,6 +45,11 @@ public record KvView(
                 CountedTree.empty());
     }
 
+    /// Whether it has no key, lease or history.
+    public boolean isEmpty() {
+        return entries.isEmpty() && leases.isEmpty() && history.isEmpty();
+    }
+
     /// Returns the oldest revision that can be read.
     public long compactRevision() {
         return Math.min(historyStart, revision);

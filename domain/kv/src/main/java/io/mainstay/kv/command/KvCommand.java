@@ -28,4 +28,9 @@ public sealed interface KvCommand {
     /// Drops the history of a namespace's empty stores. Their revisions continue.
     @Tag(4)
     record RemoveNamespace(String namespace) implements KvCommand {}
+
+    /// Forgets an empty store of a deleted namespace. A new one starts at the base revision.
+    @Tag(5)
+    @Since(FormatLevel.V0_5)
+    record DropStore(KvStoreId store) implements KvCommand {}
 }

@@ -1,6 +1,7 @@
 package io.mainstay.kv.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.KnownNamespaces;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceQuota;
@@ -118,6 +119,10 @@ public final class KvDomain implements Domain {
                                         Math.min(maxHistory, history.limitBytes())));
         service.enforce(services.get(NamespaceQuota.Lookup.class).of("kv-bytes"));
         services.register(KvStores.class, service);
+        var cleaner =
+                new DeletedStoreCleaner(
+                        service, services.get(KnownNamespaces.class), context.placement());
+        services.get(ServiceRuntime.class).every(DeletedStoreCleaner.TICK, cleaner::tick);
     }
 
     private StoreMemory measure(

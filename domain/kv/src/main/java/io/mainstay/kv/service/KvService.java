@@ -122,6 +122,12 @@ public final class KvService implements KvStores {
         submit(new KvCommand.RemoveNamespace(namespace), true, done);
     }
 
+    /// Has no effect unless this node is the leader.
+    void dropAsLeader(KvStoreId store) {
+        freeingWriter.writeAsLeader(
+                EncodedCommand.of(KvCommand.CODEC, new KvCommand.DropStore(store), true), _ -> {});
+    }
+
     void enforce(NamespaceQuota newQuota) {
         quota = newQuota;
     }

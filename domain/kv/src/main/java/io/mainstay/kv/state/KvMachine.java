@@ -15,6 +15,7 @@ import io.mainstay.kv.api.KvError;
 import io.mainstay.kv.api.KvLease;
 import io.mainstay.kv.api.KvLeaseTerms;
 import io.mainstay.kv.api.KvOperation;
+import io.mainstay.kv.api.KvStoreId;
 import io.mainstay.kv.api.KvView;
 import io.mainstay.kv.command.KvChange;
 import io.mainstay.kv.command.KvCommand;
@@ -68,6 +69,10 @@ public final class KvMachine implements StateMachine<KvCommand, Result<?>> {
                     case KvCommand.SkipRevisions _ -> skipRevisions(timeMs);
                     case KvCommand.RemoveNamespace(String namespace) ->
                             removeNamespace(namespace, timeMs);
+                    case KvCommand.DropStore(KvStoreId store) -> {
+                        state = state.withoutIfEmpty(store);
+                        yield Result.DONE;
+                    }
                 };
         return Applied.of(reply);
     }

@@ -63,6 +63,18 @@ public record KvState(
                         - (old == null ? 0 : old.history().usedBytes()));
     }
 
+    public KvState withoutIfEmpty(KvStoreId id) {
+        return stores.get(id) instanceof KvView view && view.isEmpty()
+                ? new KvState(
+                        stores.without(id),
+                        expiring,
+                        lastSerial,
+                        baseRevision,
+                        liveBytes - view.liveBytes(),
+                        historyBytes)
+                : this;
+    }
+
     public KvState withBaseRevision(long revision) {
         return new KvState(stores, expiring, lastSerial, revision, liveBytes, historyBytes);
     }

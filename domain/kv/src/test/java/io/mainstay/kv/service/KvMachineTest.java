@@ -243,4 +243,19 @@ class KvMachineTest {
         assertThat(List.of(view(), machine.state().view(new KvStoreId("new", KvProtocol.CONSUL))))
                 .allMatch(view -> view.compactRevision() >= timeMs * 1_000);
     }
+
+    @Test
+    void onlyAnEmptyStoreIsDroppedAndFreesItsBytes() {
+        put(1, 0);
+        apply(new KvCommand.DropStore(STORE));
+        assertThat(view().entries().size()).isEqualTo(1);
+
+        apply(new KvChange.Execute(new KvOperation.Delete(KvRange.ALL)));
+        apply(new KvCommand.RemoveNamespace(STORE.namespace()));
+        apply(new KvCommand.DropStore(STORE));
+
+        assertThat(machine.state().sortedViews()).isEmpty();
+        assertThat(machine.state().liveBytes() + machine.state().historyBytes()).isZero();
+        restoreFromSnapshot();
+    }
 }

@@ -100,6 +100,7 @@ public final class Broker implements AutoCloseable {
                                                 .value(key.name(), GroupSetting.ROCKETMQ_NOTIFY)));
         keyIndex = new KeyIndex(platform, rpc, namespaces);
         rates = new MessageRates(rpc, clock, platform.memory().pool(PoolKind.ROCKETMQ_CLIENTS));
+        namespaces.onReleased(rates::onNamespaceDeleted);
         rpc.serve(
                 ClientRpcs.OFFSETS_RESET,
                 (_, reset, done) -> {

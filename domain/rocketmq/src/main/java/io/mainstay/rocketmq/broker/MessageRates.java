@@ -186,6 +186,11 @@ public final class MessageRates {
                 : null;
     }
 
+    /// Keeps a new namespace of this name from inheriting the totals.
+    void onNamespaceDeleted(String namespace) {
+        totals.keySet().removeIf(flow -> flow.namespace.equals(namespace));
+    }
+
     void expire() {
         windows.forEach(
                 (statistic, window) -> {

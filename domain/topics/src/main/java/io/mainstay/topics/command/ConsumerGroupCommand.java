@@ -17,7 +17,7 @@ import java.util.List;
 ///
 /// @param partition the index in `__consumer_offsets`, not the id of a topic partition
 /// @param base the number of the first record. The command is rejected unless this is the table's
-///     next number, because an earlier record would be missing
+///     next number, because an earlier record would be missing. -1 [drops][#drop] the table
 /// @param producerId the producer whose transaction the records belong to, or whose transaction
 ///     ends; -1 for none
 /// @param end commits or aborts the producer's transaction; such a command has no records
@@ -38,8 +38,23 @@ public record ConsumerGroupCommand(
     /// @param value `null` for a tombstone
     public record Entry(byte[] key, byte @Nullable [] value) {}
 
+    private static final long DROP_BASE = -1;
+
+    /// Returns the command that removes a partition's table.
+    public static ConsumerGroupCommand drop(int partition) {
+        return new ConsumerGroupCommand(
+                partition, DROP_BASE, -1, (short) -1, TransactionEnd.NONE, List.of(), true);
+    }
+
+    public boolean isDrop() {
+        return base == DROP_BASE;
+    }
+
     /// The format level that a node needs to apply this command.
     public int level() {
+        if (isDrop()) {
+            return FormatLevel.V0_5;
+        }
         return deletesPending ? FormatLevel.V0_3 : LEVEL;
     }
 

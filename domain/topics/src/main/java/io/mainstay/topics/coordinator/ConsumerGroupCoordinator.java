@@ -192,6 +192,12 @@ public final class ConsumerGroupCoordinator {
                 : Math.multiplyExact(topic.number(), PARTITIONS) + partition;
     }
 
+    /// Returns whether a table belonged to a [#TOPIC] that has been deleted with its namespace.
+    public static boolean isDeleted(int table, TopicsView cluster) {
+        return table >= PARTITIONS
+                && cluster.isDeleted((long) (table / PARTITIONS) << Integer.SIZE);
+    }
+
     void onLeadershipChanged() {
         events.execute(this::updateLeadership);
     }
@@ -265,7 +271,11 @@ public final class ConsumerGroupCoordinator {
     /// Loads the partitions that this node leads, and unloads the others. Event thread.
     private void updateLeadership() {
         TopicView topic = knownTopics.topic(TOPIC);
-        for (int i = 0; topic != null && i < Math.min(partitions.size(), topic.partitions()); i++) {
+        if (topic == null) {
+            partitions.forEach(partition -> partition.onLeadership(null));
+            return;
+        }
+        for (int i = 0; i < Math.min(partitions.size(), topic.partitions()); i++) {
             var leader = ledGroups.get(topic.raftGroups().get(i));
             partitions
                     .get(i)

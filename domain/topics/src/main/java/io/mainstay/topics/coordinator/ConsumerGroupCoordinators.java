@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.KnownNamespaces;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.memory.HeapLimit;
@@ -13,12 +14,14 @@ import io.mainstay.topics.api.TopicsView;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// Runs one [ConsumerGroupCoordinator] for each namespace, all on the same threads. A coordinator
-/// starts on first use or when its namespace has a topic, and runs until the node stops.
+/// starts on first use or when its namespace has a topic, and runs until the namespace is deleted.
 /// Thread-safe.
 public final class ConsumerGroupCoordinators implements AutoCloseable {
 
@@ -122,6 +125,24 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
         return coordinator;
     }
 
+    /// Returns the namespaces that have a coordinator.
+    public Set<String> namespaces() {
+        return Collections.unmodifiableSet(byNamespace.keySet());
+    }
+
+    /// Stops the coordinator of a namespace that is deleted and has no topic.
+    ///
+    /// @return whether the namespace has no coordinator now
+    public synchronized boolean stopIfDeleted(String namespace, KnownNamespaces known) {
+        if (known.exists(namespace) || topics.namespaces().contains(namespace)) {
+            return false;
+        }
+        if (byNamespace.remove(namespace) instanceof ConsumerGroupCoordinator stopped) {
+            shared.executors().events().execute(stopped::close);
+        }
+        return true;
+    }
+
     /// Takes the lock, so that a coordinator that is starting does not miss the change.
     private synchronized void onLeadershipChanged() {
         byNamespace.values().forEach(ConsumerGroupCoordinator::onLeadershipChanged);
@@ -147,7 +168,7 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
     /// Called on the apply thread with a group's non-default settings.
     ///
     /// @param group the [QualifiedName]
-    public void onSettingsChanged(String group, Map<String, String> settings) {
+    public synchronized void onSettingsChanged(String group, Map<String, String> settings) {
         String name = QualifiedName.nameOf(group);
         if (!name.isEmpty()) {
             in(QualifiedName.namespaceOf(group)).onSettingsChanged(name, settings);

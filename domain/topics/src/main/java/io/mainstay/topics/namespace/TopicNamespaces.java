@@ -1,6 +1,9 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.ConsumerLag;
@@ -16,8 +19,12 @@ import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The entry to the topics domain for heads. Thread-safe.
@@ -29,6 +36,8 @@ public final class TopicNamespaces {
     private final NamespaceLimits limits;
     private final Clock clock;
     private final StoreMemory memory;
+    private final FeatureGate features;
+    private final List<Consumer<String>> releaseListeners = new CopyOnWriteArrayList<>();
 
     /// The services that cover all namespaces, and use qualified names.
     public record ClusterServices(
@@ -39,7 +48,8 @@ public final class TopicNamespaces {
             GroupSettingStore groupSettings,
             GroupOwnerStore groupOwners,
             ShareGroupDelivery shares,
-            Function<String, ConsumerLag> lag) {}
+            Function<String, ConsumerLag> lag,
+            Function<String, CompletableFuture<Result<TopicView>>> offsetsTopicDeleter) {}
 
     /// @param stores returns the [NamespacedTopicStore] of a namespace
     public TopicNamespaces(
@@ -47,7 +57,9 @@ public final class TopicNamespaces {
             Function<String, TopicStore> stores,
             NamespaceLimits limits,
             Clock clock,
-            StoreMemory memory) {
+            StoreMemory memory,
+            FeatureGate features) {
+        this.features = features;
         this.memory = memory;
         this.cluster = cluster;
         this.stores = stores;
@@ -55,11 +67,43 @@ public final class TopicNamespaces {
         this.clock = clock;
     }
 
-    /// Returns the services of a namespace. They are kept until the node stops, so the caller must
+    /// Returns the services of a namespace. They are valid until it is deleted. The caller must
     /// not pass a name that a client chose without checking that it exists.
     public TopicNamespace in(String namespace) {
         TopicNamespace known = byName.get(namespace);
         return known == null ? byName.computeIfAbsent(namespace, this::create) : known;
+    }
+
+    /// Deletes the internal topic of an empty namespace that is about to be deleted.
+    public CompletableFuture<Result<Result.Empty>> deleteOffsetsTopic(String namespace) {
+        return view().in(namespace).topic(ConsumerGroupCoordinator.TOPIC) != null
+                        && features.isEnabled(Feature.NAMESPACE_CLEANUP)
+                ? cluster.offsetsTopicDeleter
+                        .apply(namespace)
+                        .thenApply(result -> result.map(_ -> Result.Empty.VALUE))
+                : CompletableFuture.completedFuture(new Result.Applied<>(Result.Empty.VALUE));
+    }
+
+    /// Registers a listener for the namespaces whose services have stopped. It must drop those that it
+    /// has kept.
+    public void onReleased(Consumer<String> listener) {
+        releaseListeners.add(listener);
+    }
+
+    /// Stops the services of the deleted namespaces. Call it periodically.
+    public void releaseDeleted() {
+        for (String namespace : cluster.groups.namespaces()) {
+            if (!limits.exists(namespace)
+                    && byName.compute(
+                                    namespace,
+                                    (_, old) ->
+                                            cluster.groups.stopIfDeleted(namespace, limits::exists)
+                                                    ? null
+                                                    : old)
+                            == null) {
+                releaseListeners.forEach(listener -> listener.accept(namespace));
+            }
+        }
     }
 
     /// Returns the number of topics in all namespaces, including the internal ones.

@@ -6,6 +6,7 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Query;
+import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.kernel.timer.ClusterClock;
@@ -73,6 +74,21 @@ final class QueueLockService implements QueueLocks {
     public CompletableFuture<Void> unlock(
             String group, String client, Collection<Long> partitions, long graceMs) {
         return write(true, group, client, partitions, graceMs).thenRun(() -> {});
+    }
+
+    /// Frees the leases of raft groups in which all have ended. Only a command can remove them.
+    void purgeExpired() {
+        for (Replica<QueueLocksMachine, List<Long>> replica : locks.locals()) {
+            if (replica.isLeader()
+                    && replica.machine().hasOnlyExpiredLeases(replica.group().timeMs())) {
+                var nothing =
+                        new QueueLockCommand(true, "", "", List.of(), source, 0, 0, clock.read());
+                locks.write(
+                        replica.id(),
+                        EncodedCommand.of(QueueLockCommand.CODEC, nothing, true),
+                        _ -> {});
+            }
+        }
     }
 
     private CompletableFuture<Set<Long>> write(

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
@@ -185,6 +186,14 @@ final class TopicChangeService {
                     true,
                     _ -> serialsChecked = TopicsView.NONE);
         }
+    }
+
+    /// Deletes the offsets topic of a namespace other than `default`, which clients cannot do.
+    CompletableFuture<Result<TopicView>> deleteOffsetsTopic(String namespace) {
+        Check.that(!namespace.equals(NamespaceName.DEFAULT), "The default namespace is permanent");
+        return propose(
+                new TopicChange.Delete(
+                        QualifiedName.of(namespace, ConsumerGroupCoordinator.TOPIC)));
     }
 
     /// Marks let retention free disk space, so they are written even when the disk is full.

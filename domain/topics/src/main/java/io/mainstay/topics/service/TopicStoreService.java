@@ -298,6 +298,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         return elector.elect(topic.raftGroups().get(partition));
     }
 
+    CompletableFuture<Result<TopicView>> deleteOffsetsTopic(String namespace) {
+        return changes.deleteOffsetsTopic(namespace);
+    }
+
     /// Must be called before the first [#append].
     void setTransactionStore(TransactionStateStore transactionStore) {
         appender.setTransactionStore(transactionStore);

@@ -213,11 +213,11 @@ public final class TopicsDomain implements Domain {
         new HeldHealthChecks(topicStore, data.partitions())
                 .register(context.services().get(HealthChecks.class));
         context.services().register(HeldRecords.class, held);
-        context.services()
-                .register(
-                        QueueLocks.class,
-                        new QueueLockService(
-                                context.platform(), clusterClock, data.queueLocks(), topics::view));
+        var locks =
+                new QueueLockService(
+                        context.platform(), clusterClock, data.queueLocks(), topics::view);
+        context.services().register(QueueLocks.class, locks);
+        runtime.every(EXPIRY_INTERVAL, locks::purgeExpired);
     }
 
     private void startServices(
@@ -300,12 +300,18 @@ public final class TopicsDomain implements Domain {
                                 settings,
                                 settings,
                                 shareService,
-                                lag::in),
+                                lag::in,
+                                topicStore::deleteOffsetsTopic),
                         stores,
                         limits,
                         context.platform().clock(),
-                        context.platform().memory().store(StoreKind.TOPICS));
+                        context.platform().memory().store(StoreKind.TOPICS),
+                        context.placement());
         context.services().register(TopicNamespaces.class, namespaces);
+        namespaces.onReleased(byNamespace::remove);
+        runtime.every(EXPIRY_INTERVAL, namespaces::releaseDeleted);
+        runtime.every(
+                EXPIRY_INTERVAL, new GroupTableCleaner(data.consumerGroups(), topics::view)::tick);
         startLagMonitor(lag, runtime);
         TopicStreamAdapter streamAdapter =
                 new TopicStreamAdapter(

@@ -31,6 +31,11 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         return publishedHeapBytes;
     }
 
+    /// Returns the partitions that have a table. Apply thread only.
+    public List<Integer> partitions() {
+        return List.copyOf(tables.keySet());
+    }
+
     /// The number of the next record of a partition. Apply thread only.
     public long end(int partition) {
         ConsumerGroupTable table = tables.get(partition);
@@ -62,6 +67,12 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
     /// Replies whether the records were accepted, see [ConsumerGroupCommand#base].
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
+        if (command.isDrop()) {
+            if (tables.remove(command.partition()) instanceof ConsumerGroupTable dropped) {
+                heapBytes -= dropped.heapBytes();
+            }
+            return Applied.of(true);
+        }
         ConsumerGroupTable table =
                 tables.computeIfAbsent(command.partition(), partition -> new ConsumerGroupTable());
         long before = table.heapBytes();

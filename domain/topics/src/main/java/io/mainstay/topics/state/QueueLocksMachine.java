@@ -42,6 +42,9 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     private final NamespaceBytes heapBytes = new NamespaceBytes();
     private long purgedMs;
 
+    /// No lease ends after this time. Not replicated.
+    private volatile long lastEndMs;
+
     public QueueLocksMachine() {
         super(MachineId.QUEUE_LOCKS, QueueLockCommand.CODEC);
     }
@@ -49,6 +52,11 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     /// Returns the estimated heap. Any thread.
     public NamespaceBytes heapBytes() {
         return heapBytes;
+    }
+
+    /// Whether there are leases, and all have ended by this time. Any thread.
+    public boolean hasOnlyExpiredLeases(long timeMs) {
+        return heapBytes.total() > 0 && lastEndMs <= timeMs;
     }
 
     private void charge(Key key, @Nullable Lease lease, int sign) {
@@ -62,6 +70,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     private void put(Key key, Lease lease) {
         charge(key, leases.put(key, lease), -1);
         charge(key, lease, 1);
+        lastEndMs = Math.max(lastEndMs, lease.endMs());
     }
 
     private void purge(long timeMs) {

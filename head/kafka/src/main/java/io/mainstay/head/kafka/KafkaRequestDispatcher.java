@@ -63,6 +63,7 @@ final class KafkaRequestDispatcher {
                             new KafkaAclAuthorizer(namespace.store(), namespace.acls()),
                             new TopicMetadataBarrier(namespace.store()));
                 };
+        namespaces.onReleased(byNamespace::remove);
         this.supportedKeys =
                 byNamespace
                         .computeIfAbsent(NamespaceName.DEFAULT, createHandlers)

@@ -111,6 +111,12 @@ public final class SeataHeadFactory implements HeadFactory {
             List<Runnable> stops = announce(context, advertised, endpoint);
             Duration tick = interval.compareTo(CLEAN_TICK) < 0 ? interval : CLEAN_TICK;
             stops.add(context.timers().every(tick, namespaces::cleanUndoLogs)::close);
+            stops.add(
+                    context.timers()
+                                    .every(
+                                            tick,
+                                            () -> namespaces.releaseDeleted(access::hasNamespace))
+                            ::close);
             return new Running(server, endpoint, stops);
         } catch (IOException bindFailure) {
             server.close();

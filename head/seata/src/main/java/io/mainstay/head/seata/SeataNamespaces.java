@@ -1,5 +1,7 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.KnownNamespaces;
+import io.mainstay.common.NamespaceCache;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchCall;
@@ -11,9 +13,7 @@ import io.mainstay.transactions.api.RowLocks;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Keeps the request handlers and the registered resources of each namespace apart, and sends each
@@ -32,7 +32,7 @@ final class SeataNamespaces implements BranchCaller, ClientRelay.Connections {
     private final Clock clock;
     private final int undoLogDays;
     private final Duration undoLogInterval;
-    private final Map<String, Scope> scopes = new ConcurrentHashMap<>();
+    private final NamespaceCache<Scope> scopes = new NamespaceCache<>(this::create);
 
     SeataNamespaces(
             GlobalTransactionCoordinator transactions,
@@ -48,8 +48,7 @@ final class SeataNamespaces implements BranchCaller, ClientRelay.Connections {
     }
 
     Scope in(String namespace) {
-        Scope found = scopes.get(namespace);
-        return found != null ? found : scopes.computeIfAbsent(namespace, this::create);
+        return scopes.get(namespace);
     }
 
     private Scope create(String namespace) {
@@ -65,6 +64,10 @@ final class SeataNamespaces implements BranchCaller, ClientRelay.Connections {
                         sagas,
                         new UnknownXaBranchTracker(clock::nanoTime)),
                 new UndoLogCleaner(resources, own, clock, undoLogDays, undoLogInterval));
+    }
+
+    void releaseDeleted(KnownNamespaces known) {
+        scopes.removeDeleted(known);
     }
 
     /// See [UndoLogCleaner]. Call from one thread.
@@ -107,7 +110,7 @@ final class SeataNamespaces implements BranchCaller, ClientRelay.Connections {
     }
 
     private List<SeataConnection> connections(ClientRelay.Resource resource) {
-        Scope scope = scopes.get(resource.namespace());
+        Scope scope = scopes.find(resource.namespace());
         return scope == null ? List.of() : scope.resources().connections(resource.name());
     }
 

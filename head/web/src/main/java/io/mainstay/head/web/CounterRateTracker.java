@@ -3,7 +3,7 @@ package io.mainstay.head.web;
 import io.mainstay.platform.Clock;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Computes rates from counter values between consecutive queries. Nothing is sampled in the
 /// background, so the first query returns 0. Not thread-safe.
@@ -12,16 +12,11 @@ public final class CounterRateTracker {
     private static final long MIN_SAMPLE_INTERVAL_NANOS = 1_000_000_000L;
     private static final int MAX_ENTRIES = 100_000;
 
-    private final Clock clock;
-    private final Map<String, Sample> samples =
-            new LinkedHashMap<>(64, 0.75f, true) {
-                private static final long serialVersionUID = 1L;
+    /// Frees the samples of deleted resources.
+    private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(1);
 
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Sample> eldest) {
-                    return size() > MAX_ENTRIES;
-                }
-            };
+    private final Clock clock;
+    private final LinkedHashMap<String, Sample> samples = new LinkedHashMap<>(64, 0.75f, true);
 
     private record Sample(long nanos, long value, double rate) {}
 
@@ -39,6 +34,10 @@ public final class CounterRateTracker {
         }
         double rate = last == null ? 0 : perSecond(value - last.value(), now - last.nanos());
         samples.put(name, new Sample(now, value, rate));
+        while (samples.size() > MAX_ENTRIES
+                || now - samples.firstEntry().getValue().nanos() > MAX_AGE_NANOS) {
+            samples.pollFirstEntry();
+        }
         return rate;
     }
 

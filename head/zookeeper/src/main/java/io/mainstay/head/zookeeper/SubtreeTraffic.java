@@ -26,10 +26,12 @@ final class SubtreeTraffic {
 
     private record Subtree(String namespace, String name) {}
 
-    private record Counters(LongAdder read, LongAdder written) {
-        Counters() {
-            this(new LongAdder(), new LongAdder());
-        }
+    private static final class Counters {
+        final LongAdder read = new LongAdder();
+        final LongAdder written = new LongAdder();
+
+        /// Whether its znode has been deleted, and a new one of that name gets new counters.
+        volatile boolean isRemoved;
     }
 
     private final Map<Subtree, Counters> subtrees = new ConcurrentHashMap<>();
@@ -76,7 +78,7 @@ final class SubtreeTraffic {
             if (length <= 0 || length > MAX_NAME_CHARS) {
                 return discarded;
             }
-            if (length != lastName.length() || !path.startsWith(lastName, 1)) {
+            if (last.isRemoved || length != lastName.length() || !path.startsWith(lastName, 1)) {
                 lastName = path.substring(1, 1 + length);
                 Subtree subtree = new Subtree(namespace.get(), lastName);
                 last =
@@ -91,10 +93,10 @@ final class SubtreeTraffic {
     void register(MetricRegistry meters, Coordination coordination) {
         meters.gauges(
                 Metric.of("read_per_namespace_sum", "Bytes read under the top-level znode"),
-                family(coordination, Counters::read));
+                family(coordination, counters -> counters.read));
         meters.gauges(
                 Metric.of("write_per_namespace_sum", "Bytes written under the top-level znode"),
-                family(coordination, Counters::written));
+                family(coordination, counters -> counters.written));
     }
 
     private MetricRegistry.Family<Number> family(
@@ -102,7 +104,12 @@ final class SubtreeTraffic {
         return series -> {
             for (var each : subtrees.entrySet()) {
                 Subtree subtree = each.getKey();
-                if (isListed(coordination, subtree)) {
+                Znode root = coordination.in(subtree.namespace).tree().root();
+                if (root.children().get(subtree.name) == null) {
+                    subtrees.remove(subtree);
+                    each.getValue().isRemoved = true;
+                } else if (root.acl().allows(Acl.READ, List.of())) {
+                    // A scrape must not reveal the names that the root's ACL hides.
                     series.accept(
                             Map.of(
                                     MetricRegistry.NAMESPACE_LABEL,
@@ -113,12 +120,5 @@ final class SubtreeTraffic {
                 }
             }
         };
-    }
-
-    /// A scrape must not reveal the names that the root's ACL hides.
-    private static boolean isListed(Coordination coordination, Subtree subtree) {
-        return coordination.in(subtree.namespace).tree().find("/") instanceof Znode root
-                && root.acl().allows(Acl.READ, List.of())
-                && root.children().get(subtree.name) != null;
     }
 }

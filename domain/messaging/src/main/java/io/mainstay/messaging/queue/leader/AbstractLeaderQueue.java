@@ -25,6 +25,7 @@ abstract class AbstractLeaderQueue {
     final QueueDispatcher dispatcher;
     QueueView view;
     long wakeAtMs = Long.MAX_VALUE;
+    DispatcherTimers.@Nullable Timer wakeTimer;
 
     /// Settlements that are not in the log yet. Always empty for a stream.
     final PendingSettlements settlements = new PendingSettlements();

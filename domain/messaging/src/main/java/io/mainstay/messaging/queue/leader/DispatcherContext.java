@@ -96,7 +96,7 @@ public interface DispatcherContext {
         return 60_000;
     }
 
-    /// Whether some raft group may reject messages for lack of disk space.
+    /// Whether some raft group rejects messages for lack of disk space.
     default boolean isDiskLow() {
         return false;
     }

@@ -1,8 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 
 /// The timers of a [QueueDispatcher]. Each runs in the first iteration of the dispatcher's delivery
 /// loop after its time. Apply thread only, except for [#isDue].
@@ -11,14 +13,15 @@ final class DispatcherTimers {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long MIN_STEP_MS = 10_000;
 
-    private final PriorityQueue<Timer> timers =
-            new PriorityQueue<>(Comparator.comparingLong(Timer::atMs));
+    private final TreeSet<Timer> timers =
+            new TreeSet<>(Comparator.comparingLong(Timer::atMs).thenComparingLong(Timer::number));
+    private long scheduled;
 
     private volatile long nextMs = NEVER;
     private volatile long lastRunMs;
 
     /// @param survivesLeaderChange whether the timer fires regardless of the leader
-    private record Timer(long atMs, boolean survivesLeaderChange, Runnable work) {}
+    record Timer(long atMs, long number, boolean survivesLeaderChange, Runnable work) {}
 
     /// Returns whether an iteration is due. Any thread.
     boolean isDue(long nowMs) {
@@ -30,9 +33,18 @@ final class DispatcherTimers {
     }
 
     /// @param survivesLeaderChange see [#cancelLeaderTimers]
-    void schedule(long atMs, boolean survivesLeaderChange, Runnable work) {
-        timers.add(new Timer(atMs, survivesLeaderChange, work));
+    Timer schedule(long atMs, boolean survivesLeaderChange, Runnable work) {
+        Timer timer = new Timer(atMs, scheduled++, survivesLeaderChange, work);
+        timers.add(timer);
         requestIterationAt(atMs);
+        return timer;
+    }
+
+    /// Frees a timer that is no longer needed. After a step back it may still run.
+    void cancel(@Nullable Timer timer) {
+        if (timer != null) {
+            timers.remove(timer);
+        }
     }
 
     /// Requests an iteration no later than the given time.
@@ -46,17 +58,19 @@ final class DispatcherTimers {
             List<Timer> all = List.copyOf(timers);
             timers.clear();
             all.forEach(
-                    timer -> timers.add(new Timer(nowMs, timer.survivesLeaderChange, timer.work)));
+                    timer ->
+                            timers.add(
+                                    new Timer(
+                                            nowMs,
+                                            timer.number,
+                                            timer.survivesLeaderChange,
+                                            timer.work)));
         }
         lastRunMs = nowMs;
-        for (Timer timer = timers.peek();
-                timer != null && timer.atMs <= nowMs;
-                timer = timers.peek()) {
-            timers.remove();
-            QueueDispatcher.runSafely(timer.work);
+        while (!timers.isEmpty() && timers.first().atMs <= nowMs) {
+            QueueDispatcher.runSafely(timers.removeFirst().work);
         }
-        Timer next = timers.peek();
-        nextMs = next == null ? NEVER : next.atMs;
+        nextMs = timers.isEmpty() ? NEVER : timers.first().atMs;
     }
 
     /// Cancels the timers that apply only while this node is the leader.

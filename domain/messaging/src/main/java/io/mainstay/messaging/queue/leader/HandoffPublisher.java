@@ -81,8 +81,11 @@ final class HandoffPublisher {
 
     /// Called at the end of each iteration.
     void flush() {
-        while (beginning == null && !waiting.isEmpty()) {
+        while (beginning == null) {
             ids.removeSettled();
+            if (waiting.isEmpty()) {
+                return;
+            }
             beginBatch();
         }
     }

@@ -260,6 +260,7 @@ public final class QueueDispatcher {
     /// Discards the pending work of a deleted queue.
     void onQueueDeleted(AbstractLeaderQueue queue) {
         dirty.remove(queue);
+        timers.cancel(queue.wakeTimer);
         logWriter.removeQueue(queue);
     }
 
@@ -276,9 +277,9 @@ public final class QueueDispatcher {
     void wake(AbstractLeaderQueue queue, long atMs) {
         if (atMs < queue.wakeAtMs || queue.wakeAtMs <= coarseNowMs()) {
             queue.wakeAtMs = atMs;
-            // Capture only the id: the queue may be deleted long before the timer fires.
             long id = queue.view.id();
-            runAt(atMs, () -> wake(queues.get(id)));
+            timers.cancel(queue.wakeTimer);
+            queue.wakeTimer = timers.schedule(atMs, false, () -> wake(queues.get(id)));
         }
     }
 

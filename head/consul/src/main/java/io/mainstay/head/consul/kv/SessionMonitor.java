@@ -16,6 +16,7 @@ import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.consul.ConsulCatalog;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +58,10 @@ public final class SessionMonitor {
     }
 
     public void tick() {
+        Set<String> stored = new HashSet<>();
         for (KvView view : stores.localViews()) {
             String namespace = view.id().namespace();
+            stored.add(namespace);
             if (view.id().protocol() == KvProtocol.CONSUL && !track(view).checked.isEmpty()) {
                 // A sharded registry reports changes only while the namespace is cached.
                 if (catalog.isKnown(ReadScope.ofNamespace(namespace)) && dirty.remove(namespace)) {
@@ -66,6 +69,8 @@ public final class SessionMonitor {
                 }
             }
         }
+        byNamespace.keySet().retainAll(stored);
+        dirty.retainAll(stored);
     }
 
     private Sessions track(KvView view) {

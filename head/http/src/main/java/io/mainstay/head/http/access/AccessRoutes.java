@@ -3,6 +3,7 @@ package io.mainstay.head.http.access;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.coordination.api.CoordinationNamespaces;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -45,7 +46,8 @@ public final class AccessRoutes {
                                 context.find(Documents.class),
                                 context.find(KeyspaceService.class),
                                 context.find(KvStores.class),
-                                context.find(TopicNamespaces.class))
+                                context.find(TopicNamespaces.class),
+                                context.find(CoordinationNamespaces.class))
                         .routes());
         return routes;
     }

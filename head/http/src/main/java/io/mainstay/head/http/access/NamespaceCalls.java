@@ -12,6 +12,7 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.coordination.api.CoordinationNamespaces;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -52,6 +53,7 @@ final class NamespaceCalls {
     private final @Nullable KeyspaceService keyspace;
     private final @Nullable KvStores stores;
     private final @Nullable TopicNamespaces topics;
+    private final @Nullable CoordinationNamespaces trees;
 
     NamespaceCalls(
             AccessControl access,
@@ -59,7 +61,9 @@ final class NamespaceCalls {
             @Nullable Documents documents,
             @Nullable KeyspaceService keyspace,
             @Nullable KvStores stores,
-            @Nullable TopicNamespaces topics) {
+            @Nullable TopicNamespaces topics,
+            @Nullable CoordinationNamespaces trees) {
+        this.trees = trees;
         this.topics = topics;
         this.access = access;
         this.usage = usage;
@@ -327,10 +331,30 @@ final class NamespaceCalls {
     private void removeClosedResources(AdminRequest request, String name) {
         AclStore acls = topics == null ? null : topics.in(name).acls();
         if (acls == null || acls.current().closed().isEmpty()) {
-            removeFromAccess(request, name);
+            removeRootZnodes(request, name);
         } else {
             request.whenDone(
                     acls.open(acls.current().closed()),
+                    result -> request.respondTo(result, _ -> removeRootZnodes(request, name)));
+        }
+    }
+
+    private void removeRootZnodes(AdminRequest request, String name) {
+        if (trees == null) {
+            removeOffsetsTopic(request, name);
+        } else {
+            request.whenDone(
+                    trees.remove(name),
+                    result -> request.respondTo(result, _ -> removeOffsetsTopic(request, name)));
+        }
+    }
+
+    private void removeOffsetsTopic(AdminRequest request, String name) {
+        if (topics == null) {
+            removeFromAccess(request, name);
+        } else {
+            request.whenDone(
+                    topics.deleteOffsetsTopic(name),
                     result -> request.respondTo(result, _ -> removeFromAccess(request, name)));
         }
     }

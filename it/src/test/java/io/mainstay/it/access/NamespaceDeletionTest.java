@@ -1,0 +1,63 @@
+package io.mainstay.it.access;
+
+import static io.mainstay.it.access.SecuredNode.ROOT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class NamespaceDeletionTest {
+
+    @Test
+    void newNamespaceOfTheSameNameInheritsNothing(@TempDir Path directory) throws Exception {
+        try (SecuredNode node = new SecuredNode(directory, Map.of())) {
+            for (String user : List.of("first", "second")) {
+                node.createTeamUser(user, "OPERATOR", "team");
+                lockRootZnode(node, user);
+                commitAndDeleteOffset(node, user);
+                node.api(ROOT, "DELETE /users/" + user, "", 200);
+                node.api(ROOT, "DELETE /namespaces/team", "", 200);
+
+                assertThat(node.http(ROOT, "http", "GET", "/metrics", "").body().lines())
+                        .noneMatch(
+                                line ->
+                                        line.startsWith("kafka_topic")
+                                                && line.contains("\"team\""));
+            }
+        }
+    }
+
+    private static void lockRootZnode(SecuredNode node, String user) throws Exception {
+        try (ZooKeeper client = node.zooKeeper(user)) {
+            assertThat(client.getData("/", false, null)).isEmpty();
+            client.setData("/", new byte[] {1}, 0);
+            client.setACL("/", ZooDefs.Ids.READ_ACL_UNSAFE, 0);
+        }
+    }
+
+    private static void commitAndDeleteOffset(SecuredNode node, String user) throws Exception {
+        try (Admin admin = node.kafkaAdmin(user)) {
+            var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+            admin.alterConsumerGroupOffsets("billing", offsets).all().get();
+            assertThat(
+                            admin.listConsumerGroupOffsets("billing")
+                                    .partitionsToOffsetAndMetadata()
+                                    .get())
+                    .isEqualTo(offsets);
+            admin.deleteConsumerGroups(List.of("billing")).all().get();
+            admin.deleteTopics(List.of("orders")).all().get();
+        }
+    }
+}
