@@ -8,6 +8,10 @@ import io.mainstay.it.system.load.RegisterLoad;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +44,10 @@ final class OutageInjector {
             awaitProbe(node, "/readyz?local=true", 503);
             assertThat(probe(node, "/readyz")).isEqualTo(503);
             awaitNoLeaders(node, victim);
+            Conditions.await(
+                    "a closed port",
+                    TIMEOUT,
+                    () -> isRefused(cluster.nodes().get(node).seataPort()));
         }
         awaitClientsWithout(others);
         assertThat(probe(victim, "/readyz")).isEqualTo(200);
@@ -111,9 +119,13 @@ final class OutageInjector {
     }
 
     private void awaitClientsWithout(List<Integer> nodes) {
+        // Spring Cloud Config's client starts each read at its first address, and accepts outdated
+        // documents.
+        boolean isConfigCurrent = !nodes.contains(0);
         loads.awaitProgress(
                 operation ->
-                        nodes.stream().map(RegisterLoad::readsAt).noneMatch(operation::endsWith));
+                        nodes.stream().map(RegisterLoad::readsAt).noneMatch(operation::endsWith)
+                                && (isConfigCurrent || !operation.equals("SPRING_CONFIG updates")));
     }
 
     private void awaitNoLeaders(int node, int observer) {
@@ -132,6 +144,14 @@ final class OutageInjector {
                 "%d from %s of node %d".formatted(status, path, node + 1),
                 TIMEOUT,
                 () -> probe(node, path) == status);
+    }
+
+    private static boolean isRefused(int port) throws IOException {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return false;
+        } catch (ConnectException refused) {
+            return true;
+        }
     }
 
     private int probe(int node, String path) throws Exception {

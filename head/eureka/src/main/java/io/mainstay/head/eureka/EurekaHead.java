@@ -57,7 +57,18 @@ public final class EurekaHead implements Head {
                         new HttpAuthGate(authenticator, EurekaHead::challenge),
                         reads,
                         writes);
-        WebServer server = WebServer.start(vertx, config.web(), calls);
+        var failover = new EurekaFailoverPrompter(platform.clock(), config.isIsolated());
+        WebServer server =
+                WebServer.start(
+                        vertx,
+                        config.web(),
+                        request -> {
+                            if (failover.fails(request)) {
+                                HttpResponses.reject(request, 503, "");
+                            } else {
+                                calls.handle(request);
+                            }
+                        });
         Handle cacheSweep =
                 platform.threads().every("eureka-caches", CACHE_SWEEP_INTERVAL, caches::evictIdle);
         return new EurekaHead(server, config.web().endpoint(server.port()), cacheSweep);

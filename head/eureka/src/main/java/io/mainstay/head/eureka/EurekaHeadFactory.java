@@ -1,6 +1,7 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.common.NodeOutage;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.Head;
@@ -9,6 +10,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
+import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServerConfig;
@@ -75,8 +77,12 @@ public final class EurekaHeadFactory implements HeadFactory {
 
     @Override
     public Head start(HeadContext context) throws IOException {
+        NodeStatus node = context.services().get(NodeStatus.class);
         return EurekaHead.start(
-                new EurekaHeadConfig(WebServerConfig.of(context, PORT), context.address("http")),
+                new EurekaHeadConfig(
+                        WebServerConfig.of(context, PORT),
+                        context.address("http"),
+                        () -> node.outage() == NodeOutage.NO_MAJORITY),
                 context.services().get(EurekaPeerBridge.class),
                 PortAuthenticator.of(context, AuthPort.EUREKA),
                 context.platform(),

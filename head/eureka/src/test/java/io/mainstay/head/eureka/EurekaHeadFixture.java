@@ -36,7 +36,9 @@ final class EurekaHeadFixture implements AutoCloseable {
         this.head =
                 EurekaHead.start(
                         new EurekaHeadConfig(
-                                WebServerConfig.plain("eureka", "127.0.0.1", 0), CONSOLE),
+                                WebServerConfig.plain("eureka", "127.0.0.1", 0),
+                                CONSOLE,
+                                () -> false),
                         EurekaPeerBridge.none(registry),
                         authenticator,
                         RealPlatform.at(directory, memory),

@@ -104,7 +104,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final ConnectionMemory memory;
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup loops;
-    private final List<Channel> listeners = new ArrayList<>();
+
+    /// Each closes a listening socket.
+    private final List<Supplier<ChannelFuture>> listeners = new ArrayList<>();
+
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
     private final AtomicLong rejectedForMemory = new AtomicLong();
@@ -196,7 +199,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw unavailable(port, bound.cause());
         }
-        listeners.add(bound.channel());
+        var listener = new SuspendableListener(bootstrap, bound.channel(), traffic::isRejecting);
+        traffic.addDisconnector(listener::suspend);
+        listeners.add(listener::close);
         int boundPort = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         return new Endpoint(port.id(), port.scheme(), port.host(), boundPort);
     }
@@ -220,7 +225,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             throw PortUnavailableException.of(
                     endpoint.id(), endpoint.host(), endpoint.port(), bound.cause());
         }
-        listeners.add(bound.channel());
+        listeners.add(bound.channel()::close);
     }
 
     private static PortUnavailableException unavailable(TcpPort port, Throwable cause) {
@@ -400,7 +405,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             return;
         }
         closing = true;
-        listeners.forEach(listener -> listener.close().awaitUninterruptibly());
+        listeners.forEach(listener -> listener.get().awaitUninterruptibly());
         forEachConnection(TcpConnection::onShutdown);
         // Wait first: an event loop that shuts down closes its connections and drops their pending
         // writes.
