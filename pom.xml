@@ -579,6 +579,7 @@
         <module>it/fixtures/activemq-spring</module>
         <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
+        <module>it/fixtures/spring-bus</module>
         <module>it/fixtures/spring-consul</module>
         <module>it/fixtures/nacos-frameworks</module>
         <module>it/fixtures/jms-suites</module>

@@ -125,6 +125,11 @@ public final class ExamplePaths {
         return target("it/fixtures/config-peer");
     }
 
+    /// An application on Spring Cloud Bus; built for long tests only.
+    public static Path springBus() {
+        return target("it/fixtures/spring-bus");
+    }
+
     /// An application on Spring Cloud Consul; built for long tests only.
     public static Path springConsul() {
         return target("it/fixtures/spring-consul");

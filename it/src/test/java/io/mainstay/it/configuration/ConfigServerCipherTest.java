@@ -69,7 +69,7 @@ class ConfigServerCipherTest {
             String theirs = "http://127.0.0.1:" + theirPort;
             String encrypted = TestHttp.call("POST", theirs + "/encrypt", "open sesame").body();
             String content =
-                    "password={cipher}%s\nbroken={cipher}abc\nplain=${password}\n"
+                    "password={cipher}%s\nnamed={cipher}{key:prod}%1$s\nbroken={cipher}abc\nplain=${password}\n"
                             .formatted(encrypted);
             Files.writeString(files.resolve("shop.properties"), content);
             new DocumentPublisher(node).publish("shop.properties", content);

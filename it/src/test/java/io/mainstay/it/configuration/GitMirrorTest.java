@@ -156,6 +156,42 @@ class GitMirrorTest {
         }
     }
 
+    @Test
+    void unusableFileFailsOnlyTheRequestsThatNeedIt() throws Exception {
+        git.commit(
+                "config/bank/application.yml",
+                "b: 1",
+                "config/mall/application.yml",
+                "b: 2",
+                "chart/values.yml",
+                "c: 1");
+        Files.createSymbolicLink(git.directory.resolve("chart/loop"), Path.of(".."));
+        Files.createSymbolicLink(
+                git.directory.resolve("chart/host.yml"), Path.of("../../outside.yml"));
+        Files.createSymbolicLink(
+                git.directory.resolve("bank.yml"), Path.of("chart/loop/chart/values.yml"));
+        git.commit();
+        try (EmbeddedNode node =
+                EmbeddedNode.start(
+                        directory,
+                        git.settings(POLLING, "documents.git.search-paths=config/{application}"))) {
+            awaitShop(node, "master", "a: 1");
+            assertThat(get(node, "/bank-default.properties").body()).isEqualTo("c: 1\nb: 1");
+            assertThat(cli(node, "status -o json").out()).doesNotContain("git-mirror-failed");
+
+            Files.write(git.directory.resolve("bank.properties"), new byte[] {-1});
+            Files.write(git.directory.resolve("config/mall/application.yml"), new byte[] {-1});
+            git.commit("shop.yml", "a: 2");
+
+            awaitShop(node, "master", "a: 2");
+            assertThat(get(node, "/bank/default").status()).isEqualTo(500);
+            assertThat(get(node, "/mall/default").body()).contains("config/mall/application.yml");
+            assertThat(cli(node, "document show config:mall:application.yml -o json").out())
+                    .contains("b: 2");
+            awaitProblem(node, "bank.properties");
+        }
+    }
+
     private static void assertSecretsNeedALogin(EmbeddedNode node) throws Exception {
         String bank = "/bank-default.properties";
         assertThat(get(node, bank).status()).isEqualTo(403);
@@ -194,7 +230,7 @@ class GitMirrorTest {
             strings = {
                 "uri=git@git.example:a.git",
                 "uri=http://ann:s3cret@git.example/a",
-                "search-paths={application}",
+                "search-paths={team}",
                 "namespace=a/b",
                 "username=",
                 "uri="
@@ -220,12 +256,15 @@ class GitMirrorTest {
                                 "documents.git.search-paths=*",
                                 "documents.git.labels=*"))) {
             awaitShop(node, "master", "a: 1");
-            git.commit("shop.yml", "a: 2", "other/shop.yml", "a: 3");
+            git.commit("bank.yml", "b: 1", "other/shop.yml", "a".repeat(2 << 20));
             awaitProblem(node, "other/shop.yml");
+            assertThat(get(node, "/shop/default").status()).isEqualTo(500);
+            assertThat(get(node, "/bank-default.properties").body()).isEqualTo("b: 1");
             git.git("branch good HEAD~");
             awaitShop(node, "good", "a: 1");
 
-            git.git("rm other/shop.yml");
+            git.git("rm other/shop.yml bank.yml");
+            Files.writeString(git.directory.resolve("shop.yml"), "a: 2");
             byte[] noise = new byte[3 << 20];
             for (int i = 0; i < 11; i++) {
                 new Random(i).nextBytes(noise);
@@ -238,7 +277,7 @@ class GitMirrorTest {
                 git.redirect = other.uri();
                 awaitProblem(node, "another server");
             }
-            awaitShop(node, "master", "a: 1");
+            awaitShop(node, "good", "a: 1");
             git.git("rm *.bin");
             git.commit("bank.properties", "password={cipher}" + encrypt("sesame"));
             git.redirect = "";

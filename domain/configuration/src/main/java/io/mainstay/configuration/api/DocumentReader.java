@@ -32,6 +32,9 @@ public interface DocumentReader {
     /// [#history], and otherwise never decreases.
     long lastChange(DocumentKey key);
 
+    /// Returns the keys whose [#lastChange] is after a revision. Scans all documents.
+    List<DocumentKey> changedSince(long revision);
+
     /// Returns the Unix time at which the document was created; 0 if it has no [#history].
     long createdMs(DocumentKey key);
 

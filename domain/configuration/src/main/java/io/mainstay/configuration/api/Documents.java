@@ -16,6 +16,9 @@ public interface Documents {
 
     DocumentImportPermit importPermit();
 
+    /// Whether this node leads the raft group of the documents.
+    boolean isLeader();
+
     /// Provides a view that includes every acknowledged write, or this node's last state if it cannot
     /// reach a majority. Calls one callback once: immediately if it need not wait, else on `executor`.
     ///

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,7 @@ public final class GitMirror implements GitSource, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GitMirror.class);
     private static final int MAX_PROBLEM_CHARS = 500;
+    private static final int MAX_FILE_PROBLEMS = 10;
 
     private final GitSettings settings;
     private final Documents documents;
@@ -55,6 +57,9 @@ public final class GitMirror implements GitSource, AutoCloseable {
 
     /// The tip that each group was last updated to. Owned by the running poll.
     private final Map<String, Tip> mirrored = new HashMap<>();
+
+    /// The unusable files of those tips. Also owned by it.
+    private final Map<String, List<String>> fileProblems = new HashMap<>();
 
     /// The groups that existed when those of deleted labels were last removed. Also owned by it.
     private Set<String> retained = Set.of();
@@ -143,6 +148,7 @@ public final class GitMirror implements GitSource, AutoCloseable {
                                 .isEmpty();
         Map<String, Tip> groups = remote.listGroups();
         mirrored.entrySet().retainAll(groups.entrySet());
+        fileProblems.keySet().retainAll(mirrored.keySet());
         if (!retained.equals(groups.keySet())) {
             DocumentAuthor author = new DocumentAuthor("git", settings.uri());
             for (List<Documents.Removal> label :
@@ -159,6 +165,7 @@ public final class GitMirror implements GitSource, AutoCloseable {
                 if (!mirrored.containsKey(group.getKey())) {
                     update(remote, group.getKey(), group.getValue(), before);
                 }
+                failed.addAll(fileProblems.getOrDefault(group.getKey(), List.of()));
             } catch (IOException e) {
                 failed.add(group.getValue().ref() + ": " + describe(e));
             }
@@ -172,8 +179,14 @@ public final class GitMirror implements GitSource, AutoCloseable {
             throw new RetryException();
         }
         try {
-            replaceGroup(
-                    group, remote.fetch(group, tip).orElseThrow(RetryException::new), tip, before);
+            GitTreeReader.Commit commit = remote.fetch(group, tip).orElseThrow(RetryException::new);
+            replaceGroup(group, commit, tip, before);
+            fileProblems.put(
+                    group,
+                    commit.problems().stream()
+                            .limit(MAX_FILE_PROBLEMS)
+                            .map(problem -> printable(tip.ref() + ": " + problem))
+                            .toList());
             mirrored.put(group, tip);
             isLoaded = isLoaded || group.equals(DocumentKey.DEFAULT_GROUP);
         } finally {
@@ -182,11 +195,11 @@ public final class GitMirror implements GitSource, AutoCloseable {
     }
 
     private void replaceGroup(
-            String group, List<DocumentDraft> drafts, Tip tip, DocumentReader before)
+            String group, GitTreeReader.Commit commit, Tip tip, DocumentReader before)
             throws IOException, RetryException {
         DocumentAuthor author = new DocumentAuthor("git", settings.uri() + "#" + tip.id());
         List<DocumentDraft> changed = new ArrayList<>();
-        for (DocumentDraft draft : drafts) {
+        for (DocumentDraft draft : commit.drafts()) {
             Document current = before.find(draft.key());
             if (current == null) {
                 changed.add(draft.withPrecondition(Precondition.ABSENT));
@@ -195,8 +208,8 @@ public final class GitMirror implements GitSource, AutoCloseable {
                 changed.add(draft.withPrecondition(new Precondition.Revision(current.revision())));
             }
         }
-        Set<DocumentKey> present =
-                drafts.stream().map(DocumentDraft::key).collect(Collectors.toSet());
+        Set<DocumentKey> present = new HashSet<>(commit.kept());
+        commit.drafts().forEach(draft -> present.add(draft.key()));
         List<Documents.Removal> deleted =
                 removals(before, key -> key.group().equals(group) && !present.contains(key));
         if (!changed.isEmpty() || !deleted.isEmpty()) {
@@ -250,7 +263,7 @@ public final class GitMirror implements GitSource, AutoCloseable {
         }
     }
 
-    /// JGit's own message often omits the cause. File names and the server's text are untrusted.
+    /// JGit's own message often omits the cause.
     private static String describe(Exception error) {
         String text = Objects.requireNonNullElse(error.getMessage(), error.toString());
         for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {
@@ -259,7 +272,11 @@ public final class GitMirror implements GitSource, AutoCloseable {
             }
         }
         // JGit enforces its timeout with an interrupt.
-        text = text.replace("Closed by interrupt", "Read timed out");
+        return printable(text.replace("Closed by interrupt", "Read timed out"));
+    }
+
+    /// File names and the server's text are untrusted.
+    private static String printable(String text) {
         return text.substring(0, Math.min(text.length(), MAX_PROBLEM_CHARS))
                 .replaceAll("\\p{Cntrl}", " ");
     }

@@ -1,7 +1,6 @@
 package io.mainstay.configuration.git;
 
 import io.mainstay.common.outbound.OutboundPolicy;
-import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.GitSource;
 
@@ -10,6 +9,7 @@ import org.eclipse.jgit.internal.storage.dfs.DfsBlockCacheConfig;
 import org.eclipse.jgit.lib.Constants;
 import org.eclipse.jgit.lib.NullProgressMonitor;
 import org.eclipse.jgit.lib.ObjectId;
+import org.eclipse.jgit.lib.ObjectReader;
 import org.eclipse.jgit.lib.Ref;
 import org.eclipse.jgit.lib.Repository;
 import org.eclipse.jgit.revwalk.RevWalk;
@@ -20,7 +20,6 @@ import org.eclipse.jgit.transport.Transport;
 import org.eclipse.jgit.transport.TransportHttp;
 import org.eclipse.jgit.transport.URIish;
 import org.eclipse.jgit.transport.UsernamePasswordCredentialsProvider;
-import org.eclipse.jgit.treewalk.TreeWalk;
 import org.eclipse.jgit.util.SystemReader;
 
 import java.io.IOException;
@@ -138,11 +137,11 @@ final class GitRemote {
     }
 
     /// Downloads the documents of a tip. Returns empty if it has moved since it was listed.
-    Optional<List<DocumentDraft>> fetch(String group, Tip tip) throws IOException {
+    Optional<GitTreeReader.Commit> fetch(String group, Tip tip) throws IOException {
         try (Repository repository = new BoundedRepository();
                 Transport transport = open(repository);
                 RevWalk commits = new RevWalk(repository);
-                TreeWalk files = new TreeWalk(repository)) {
+                ObjectReader objects = repository.newObjectReader()) {
             transport.setDepth(1);
             transport.setTagOpt(TagOpt.NO_TAGS);
             Ref fetched =
@@ -154,8 +153,8 @@ final class GitRemote {
             if (fetched == null || !tip.id.equals(ObjectId.toString(fetched.getObjectId()))) {
                 return Optional.empty();
             }
-            files.addTree(commits.parseCommit(ObjectId.fromString(tip.id)).getTree());
-            return Optional.of(new GitTreeReader(settings, group, tip.tags, files).read());
+            ObjectId tree = commits.parseCommit(ObjectId.fromString(tip.id)).getTree();
+            return Optional.of(new GitTreeReader(settings, group, tip, objects).read(tree));
         }
     }
 

@@ -4,6 +4,7 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.configuration.api.SearchPath;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -47,7 +48,7 @@ public record GitSettings(SettingValues values) {
                     Setting.Type.LIST,
                     "documents.git.search-paths",
                     "",
-                    "Directories of the repository whose files are named as if they were in its root. * matches within one name.");
+                    "Directories that Spring Cloud Config searches besides the root, the last one with the highest precedence. They may contain *, **, {application}, {profile} and {label}.");
     private static final Setting POLL_INTERVAL =
             Setting.number(
                     "documents.git.poll-interval-ms",
@@ -103,11 +104,11 @@ public record GitSettings(SettingValues values) {
         if (!NamespaceName.isValid(namespace())) {
             violations.add(violation(NAMESPACE, "must have " + NamespaceName.RULE));
         }
-        if (values.text(SEARCH_PATHS.key()).matches(".*([{?]|\\*\\*|\\.\\.).*")) {
+        if (!searchPaths().stream().allMatch(SearchPath::isValid)) {
             violations.add(
                     violation(
                             SEARCH_PATHS,
-                            "supports only names and *; write * for {application} if the files' names differ"));
+                            "allows no '..' or '?', and only the placeholders {application}, {profile} and {label}"));
         }
         return violations;
     }
@@ -157,20 +158,17 @@ public record GitSettings(SettingValues values) {
     }
 
     List<Pattern> labels() {
-        return values.list(LABELS.key()).stream().map(label -> glob(label, ".*")).toList();
+        return values.list(LABELS.key()).stream().map(GitSettings::glob).toList();
     }
 
-    /// Returns patterns for the start of a file's path.
-    List<Pattern> searchPaths() {
-        return values.list(SEARCH_PATHS.key()).stream()
-                .map(path -> glob(path.replaceAll("^\\.?/|/$", "") + "/", "[^/]*"))
-                .toList();
+    List<String> searchPaths() {
+        return values.list(SEARCH_PATHS.key());
     }
 
-    private static Pattern glob(String text, String wildcard) {
+    private static Pattern glob(String text) {
         return Pattern.compile(
                 Arrays.stream(text.split("\\*", -1))
                         .map(Pattern::quote)
-                        .collect(Collectors.joining(wildcard)));
+                        .collect(Collectors.joining(".*")));
     }
 }

@@ -7,92 +7,145 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentMetadata;
 import io.mainstay.configuration.api.DocumentTypes;
+import io.mainstay.configuration.api.GitLayout;
+import io.mainstay.configuration.api.SearchPath;
 
 import org.eclipse.jgit.lib.Constants;
-import org.eclipse.jgit.lib.FileMode;
+import org.eclipse.jgit.lib.ObjectId;
 import org.eclipse.jgit.lib.ObjectReader;
-import org.eclipse.jgit.treewalk.TreeWalk;
+import org.eclipse.jgit.lib.Repository;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Converts the files of one commit to the documents of a group.
+/// Converts the files of one commit to the documents of a group, and their [GitLayout].
 ///
-/// A YAML or properties file that cannot be a document fails the whole commit, because applications
-/// would start without its values. Other such files, such as images, are skipped.
+/// A document is named by its file's path. The search path is left out, unless two files would then have
+/// the same name. A file that cannot be a document is recorded in the layout, so that only the requests
+/// that need it fail.
 final class GitTreeReader {
 
-    /// A few Git objects can describe a tree of any size.
-    private static final int MAX_ENTRIES = DocumentLimits.MAX_BATCH_DOCUMENTS;
+    private static final Pattern CONFIGURATION = Pattern.compile("[^ ]*\\.(ya?ml|properties)");
 
-    private static final Pattern CONFIGURATION = Pattern.compile("\\.(ya?ml|properties)$");
+    /// @param kept the documents of unusable files, which stay as they are
+    /// @param problems those of the files that applications load
+    record Commit(List<DocumentDraft> drafts, Set<DocumentKey> kept, List<String> problems) {}
 
-    private final String namespace;
-    private final List<Pattern> searchPaths;
+    private final GitSettings settings;
+    private final List<SearchPath> searchPaths;
     private final String group;
-    private final String tags;
-    private final TreeWalk files;
+    private final GitRemote.Tip tip;
+    private final ObjectReader objects;
+
     private final Map<DocumentKey, DocumentDraft> drafts = new LinkedHashMap<>();
     private long totalBytes;
 
-    GitTreeReader(GitSettings settings, String group, String tags, TreeWalk files) {
-        this.tags = tags;
-        this.namespace = settings.namespace();
-        this.searchPaths = settings.searchPaths();
+    GitTreeReader(GitSettings settings, String group, GitRemote.Tip tip, ObjectReader objects) {
+        this.settings = settings;
+        this.searchPaths = settings.searchPaths().stream().map(SearchPath::ofAny).toList();
         this.group = group;
-        this.files = files;
+        this.tip = tip;
+        this.objects = objects;
     }
 
-    List<DocumentDraft> read() throws IOException {
-        for (int entries = 1; files.next(); entries++) {
-            if (entries > MAX_ENTRIES) {
-                throw new IOException("more than " + MAX_ENTRIES + " files and directories");
-            }
-            if (files.getPathLength() > DocumentLimits.MAX_FIELD_CHARS) {
-                throw new IOException(
-                        "a path exceeds " + DocumentLimits.MAX_FIELD_CHARS + " bytes");
-            }
-            if (files.getNameString().startsWith(".")) {
-                continue;
-            }
-            String path = files.getPathString();
-            if (files.isSubtree()) {
-                files.enterSubtree();
-            } else if (add(path) instanceof String problem && isConfiguration(path)) {
-                throw new IOException(path + ": " + problem);
+    Commit read(ObjectId tree) throws IOException {
+        Map<String, @Nullable ObjectId> files =
+                new GitFileLister(objects, tree, this::isListed).list();
+        List<String> paths = files.keySet().stream().map(GitTreeReader::withColons).toList();
+        Map<String, String> shortened = shorten(paths);
+        Map<String, String> problems = new HashMap<>();
+        Set<DocumentKey> kept = new HashSet<>();
+        List<String> reported = new ArrayList<>();
+        for (var file : files.entrySet()) {
+            String path = withColons(file.getKey());
+            DocumentKey key = keyOf(shortened.getOrDefault(path, path));
+            if (add(key, file.getKey(), file.getValue()) instanceof String problem) {
+                problems.put(path, problem);
+                kept.add(key);
+                if (isConfiguration(path)) {
+                    reported.add(file.getKey() + ": " + problem);
+                }
             }
         }
-        return List.copyOf(drafts.values());
+        if (!searchPaths.isEmpty() || !problems.isEmpty()) {
+            addLayout(paths, shortened, problems);
+        }
+        return new Commit(List.copyOf(drafts.values()), kept, reported);
     }
 
-    /// Whether a client could load the file by the name of its application, or import it.
+    private boolean isListed(String name) {
+        return !name.startsWith(".")
+                || searchPaths.stream().anyMatch(pattern -> pattern.names().contains(name));
+    }
+
+    private static String withColons(String path) {
+        return path.replace('/', ':');
+    }
+
+    private DocumentKey keyOf(String name) {
+        return new DocumentKey(settings.namespace(), group, name);
+    }
+
+    /// Whether a client could load the file by the name of its application.
     private boolean isConfiguration(String path) {
-        String name = nameOf(path);
-        return CONFIGURATION.matcher(name).find()
-                && !name.contains(" ")
-                && (!name.contains(":")
-                        || new DocumentKey(namespace, group, name).validate() == null);
+        int name = path.lastIndexOf(':') + 1;
+        return CONFIGURATION.matcher(path.substring(name)).matches()
+                && (name == 0 || isSearched(path.substring(0, name)));
     }
 
-    /// Adds the current file, or returns why it cannot be a document.
-    private @Nullable String add(String path) throws IOException {
-        DocumentKey key = new DocumentKey(namespace, group, nameOf(path));
+    private boolean isSearched(String directory) {
+        return searchPaths.stream().anyMatch(pattern -> pattern.matches(directory));
+    }
+
+    /// Returns the searched directories that contain a path, the innermost last.
+    private List<String> searchedParents(String path) {
+        List<String> parents = new ArrayList<>();
+        for (int colon = path.indexOf(':'); colon >= 0; colon = path.indexOf(':', colon + 1)) {
+            parents.add(path.substring(0, colon + 1));
+        }
+        parents.removeIf(directory -> !isSearched(directory));
+        return parents;
+    }
+
+    /// Returns the names that differ from their paths, by path.
+    private Map<String, String> shorten(List<String> paths) {
+        Map<String, String> names = new HashMap<>();
+        Map<String, Integer> uses = new HashMap<>();
+        for (String path : paths) {
+            uses.merge(path, 1, Integer::sum);
+            List<String> parents = searchedParents(path);
+            if (!parents.isEmpty()) {
+                String name = path.substring(parents.getLast().length());
+                names.put(path, name);
+                uses.merge(name, 1, Integer::sum);
+            }
+        }
+        names.values().removeIf(name -> uses.getOrDefault(name, 0) > 1);
+        return names;
+    }
+
+    /// Adds a file, or returns why it cannot be a document.
+    private @Nullable String add(DocumentKey key, String path, @Nullable ObjectId blob)
+            throws IOException {
+        if (blob == null) {
+            return "is a link to no file of the repository";
+        }
         if (key.validate() instanceof String invalid) {
             return invalid;
         }
         if (drafts.get(key) instanceof DocumentDraft other) {
             return "has the same document name as " + other.metadata().description();
         }
-        if ((files.getRawMode(0) & FileMode.TYPE_MASK) != FileMode.TYPE_FILE) {
-            return "links and submodules are not supported";
-        }
-        ObjectReader objects = files.getObjectReader();
-        long size = objects.getObjectSize(files.getObjectId(0), Constants.OBJ_BLOB);
+        long size = objects.getObjectSize(blob, Constants.OBJ_BLOB);
         if (size > DocumentLimits.MAX_CONTENT_BYTES) {
             return "has %d bytes, allowed: %d".formatted(size, DocumentLimits.MAX_CONTENT_BYTES);
         }
@@ -100,30 +153,46 @@ final class GitTreeReader {
         if (totalBytes > DocumentLimits.MAX_BATCH_BYTES) {
             throw new IOException("the files exceed " + DocumentLimits.MAX_BATCH_BYTES + " bytes");
         }
-        byte[] bytes =
-                objects.open(files.getObjectId(0)).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
-        DocumentContent content = DocumentContent.wrap(bytes);
+        byte[] bytes = objects.open(blob).getBytes(DocumentLimits.MAX_CONTENT_BYTES);
         if (Utf8Validator.validate(bytes) instanceof String invalid) {
             return invalid;
         }
+        put(key, path, DocumentContent.wrap(bytes));
+        return null;
+    }
+
+    private void addLayout(
+            List<String> paths, Map<String, String> shortened, Map<String, String> problems) {
+        // Config Server sorts directories as paths, without their final separator.
+        List<String> directories =
+                paths.stream()
+                        .flatMap(path -> searchedParents(path).stream())
+                        .distinct()
+                        .sorted(
+                                Comparator.comparing(
+                                        each ->
+                                                each.substring(0, each.length() - 1)
+                                                        .replace(':', '/')))
+                        .toList();
+        Map<String, String> pathsByName = new HashMap<>();
+        shortened.forEach((path, name) -> pathsByName.put(name, path));
+        GitLayout layout =
+                new GitLayout(
+                        Repository.shortenRefName(tip.ref()),
+                        settings.searchPaths(),
+                        directories,
+                        pathsByName,
+                        problems);
+        put(keyOf(GitLayout.DOCUMENT), GitLayout.DOCUMENT, layout.toContent());
+    }
+
+    private void put(DocumentKey key, String path, DocumentContent content) {
         drafts.put(
                 key,
                 DocumentDraft.of(
                         key,
                         content,
-                        new DocumentMetadata(DocumentTypes.fromName(path), path, "", tags, "")));
-        return null;
-    }
-
-    /// Removes the longest search path.
-    private String nameOf(String path) {
-        int start =
-                searchPaths.stream()
-                        .map(pattern -> pattern.matcher(path))
-                        .filter(Matcher::lookingAt)
-                        .mapToInt(Matcher::end)
-                        .max()
-                        .orElse(0);
-        return path.substring(start).replace('/', ':');
+                        new DocumentMetadata(
+                                DocumentTypes.fromName(path), path, "", tip.tags(), "")));
     }
 }

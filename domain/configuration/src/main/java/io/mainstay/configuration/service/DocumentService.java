@@ -91,6 +91,11 @@ final class DocumentService implements Documents, NacosDefaultIdStore {
         machine.observe(listeners::onPublished);
     }
 
+    @Override
+    public boolean isLeader() {
+        return group.status().role() == RaftGroup.Role.LEADER;
+    }
+
     DocumentMonitor monitor() {
         return monitor;
     }

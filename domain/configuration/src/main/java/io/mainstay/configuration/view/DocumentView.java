@@ -83,6 +83,14 @@ public record DocumentView(
     }
 
     @Override
+    public List<DocumentKey> changedSince(long since) {
+        return entries.values().stream()
+                .filter(entry -> entry.lastChange() > since)
+                .map(DocumentEntry::key)
+                .toList();
+    }
+
+    @Override
     public long createdMs(DocumentKey key) {
         return entry(key).createdMs();
     }

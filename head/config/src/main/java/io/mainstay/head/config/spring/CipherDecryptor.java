@@ -46,6 +46,10 @@ final class CipherDecryptor {
     static final String SETTING = "spring-config.decrypt-key-file";
     static final String ANONYMOUS_SETTING = "spring-config.decrypt-for-anonymous";
     private static final String PREFIX = "{cipher}";
+
+    /// Options such as `{key:NAME}` select a key of a key store. A single key ignores them.
+    private static final Pattern PREFIXES = Pattern.compile("^\\{cipher}(?:\\{[^{}]*+})*+");
+
     private static final byte[] SALT = HexFormat.of().parseHex("deadbeef");
     private static final int ITERATIONS = 1_024;
     private static final int BLOCK_BYTES = 16;
@@ -116,7 +120,7 @@ final class CipherDecryptor {
         for (PropertyEntry entry : source.entries().values()) {
             if (entry.value().startsWith(PREFIX)) {
                 budget.charge(key instanceof PrivateKey ? RSA_COST_CHARS : 0);
-                String text = decrypt(entry.value().substring(PREFIX.length()));
+                String text = decrypt(PREFIXES.matcher(entry.value()).replaceFirst(""));
                 String name = text == null ? "invalid." + entry.key() : entry.key();
                 String value = text == null ? "<n/a>" : text;
                 entries.remove(entry.key());

@@ -33,12 +33,13 @@ final class EnvironmentLoader {
     private static final String INCLUDE = "spring.profiles.include";
     private static final String OPTIONAL = "optional:";
 
-    /// Finds a document by its name.
+    /// Finds a file by its path, which has `:` for `/`.
     interface Lookup {
         @Nullable DocumentContent find(String name);
     }
 
     private static final class Section {
+        final String file;
         final FlatPropertySource source;
         final Map<String, List<String>> directives;
         final int depth;
@@ -48,7 +49,8 @@ final class EnvironmentLoader {
         final List<Section> early = new ArrayList<>(0);
         final List<Section> late = new ArrayList<>(0);
 
-        Section(FlatPropertySource source, int depth, boolean isProfileSpecific) {
+        Section(String file, FlatPropertySource source, int depth, boolean isProfileSpecific) {
+            this.file = file;
             this.source = source;
             this.directives = source.directives();
             this.depth = depth;
@@ -81,15 +83,21 @@ final class EnvironmentLoader {
 
     /// Returns the active sources, highest precedence first. Call it once.
     ///
-    /// @param names the documents' names without extension, in ascending precedence
-    List<FlatPropertySource> load(List<String> names, List<String> requestedProfiles) {
-        Section root = new Section(new FlatPropertySource("", Map.of()), 0, false);
+    /// @param directories in ascending precedence; each is empty or ends with a colon
+    /// @param names the files' names without extension, in ascending precedence
+    List<FlatPropertySource> load(
+            List<String> directories, List<String> names, List<String> requestedProfiles) {
+        Section root = new Section("", new FlatPropertySource("", Map.of()), 0, false);
         List<String> files =
                 names.stream().flatMap(name -> EXTENSIONS.stream().map(name::concat)).toList();
-        loadEarly(root, files);
+        List<List<String>> locations =
+                directories.stream()
+                        .map(directory -> files.stream().map(directory::concat).toList())
+                        .toList();
+        loadEarly(root, locations.stream().flatMap(List::stream).toList());
         activateProfiles(
                 requestedProfiles.isEmpty() ? List.of("default") : requestedProfiles, active(root));
-        loadLate(root, List.of(files));
+        loadLate(root, locations);
         return active(root).stream().map(section -> section.source).toList();
     }
 
@@ -145,7 +153,7 @@ final class EnvironmentLoader {
 
     static String withProfile(String file, String profile) {
         int dot = file.lastIndexOf('.');
-        return dot < 0
+        return dot <= file.lastIndexOf(':')
                 ? file + "-" + profile
                 : file.substring(0, dot) + "-" + profile + file.substring(dot);
     }
@@ -164,7 +172,7 @@ final class EnvironmentLoader {
         List<Section> sections = new ArrayList<>();
         for (FlatPropertySource source :
                 FlatPropertySource.parse(file, content, budget).reversed()) {
-            Section section = new Section(source, importer.depth + 1, isProfileSpecific);
+            Section section = new Section(file, source, importer.depth + 1, isProfileSpecific);
             if (section.directives.containsKey("spring.config.activate.oncloudplatform")) {
                 throw invalid(
                         section,
@@ -189,7 +197,7 @@ final class EnvironmentLoader {
             if (!file.contains(":")
                     && !file.contains("${")
                     && EXTENSIONS.stream().anyMatch(file::endsWith)) {
-                files.add(file.replaceFirst("^\\./", "").replace('/', ':'));
+                files.add(resolve(section.file, file));
             } else if (!isOptional && !file.startsWith("configserver:")) {
                 throw invalid(
                         section,
@@ -197,6 +205,20 @@ final class EnvironmentLoader {
             }
         }
         return files;
+    }
+
+    /// Resolves an import in the directory of its importer.
+    private static String resolve(String importer, String file) {
+        List<String> names = new ArrayList<>(List.of(importer.split(":", -1)));
+        names.removeLast();
+        for (String name : file.split("/", -1)) {
+            if (name.equals("..") && !names.isEmpty() && !names.getLast().equals("..")) {
+                names.removeLast();
+            } else if (!name.equals(".")) {
+                names.add(name);
+            }
+        }
+        return String.join(":", names);
     }
 
     private void activateProfiles(List<String> requested, List<Section> unconditional) {

@@ -6,6 +6,7 @@ import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.GitLayout;
 import io.mainstay.configuration.api.GitSource;
 import io.mainstay.head.config.ConfigCall;
 import io.mainstay.head.config.ConfigRequestException;
@@ -38,6 +39,7 @@ final class SpringConfigCalls {
     private final SpringConfigPath path;
     private final @Nullable CipherDecryptor decryptor;
     private final boolean mayDecrypt;
+    private final GitLayoutCache layouts;
     private final ExpansionBudget budget = new ExpansionBudget();
 
     /// The revisions of the documents that were read.
@@ -61,7 +63,9 @@ final class SpringConfigCalls {
             DocumentClient client,
             SpringConfigPath path,
             @Nullable CipherDecryptor decryptor,
-            boolean mayDecrypt) {
+            boolean mayDecrypt,
+            GitLayoutCache layouts) {
+        this.layouts = layouts;
         this.decryptor = decryptor;
         this.mayDecrypt = mayDecrypt;
         this.reader = reader;
@@ -74,6 +78,7 @@ final class SpringConfigCalls {
             ConfigCall call,
             @Nullable CipherDecryptor decryptor,
             boolean decryptsForAnonymous,
+            GitLayoutCache layouts,
             @Nullable GitSource git) {
         call.authenticate(
                 principal ->
@@ -82,6 +87,7 @@ final class SpringConfigCalls {
                                 principal,
                                 decryptor,
                                 decryptsForAnonymous || hasLoggedIn(principal),
+                                layouts,
                                 git));
     }
 
@@ -94,6 +100,7 @@ final class SpringConfigCalls {
             Principal principal,
             @Nullable CipherDecryptor decryptor,
             boolean mayDecrypt,
+            GitLayoutCache layouts,
             @Nullable GitSource git) {
         boolean resolves =
                 switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
@@ -133,7 +140,8 @@ final class SpringConfigCalls {
                                                         client,
                                                         path,
                                                         decryptor,
-                                                        mayDecrypt)
+                                                        mayDecrypt,
+                                                        layouts)
                                                 .respond(accept, resolves, awaitsMirror)));
     }
 
@@ -190,31 +198,65 @@ final class SpringConfigCalls {
         return label.equals(DocumentKey.DEFAULT_GROUP) || DEFAULT_LABELS.contains(label);
     }
 
-    private @Nullable DocumentContent find(String label, String name) {
-        budget.charge(name.length());
-        Document document = reader.resolve(new DocumentKey(namespace, label, name), client);
-        if (document == null && DEFAULT_LABELS.contains(label)) {
-            document =
-                    reader.resolve(
-                            new DocumentKey(namespace, DocumentKey.DEFAULT_GROUP, name), client);
-            if (document != null && GitSource.isFromOtherBranch(document, label)) {
-                hasSkippedOtherBranch = true;
-                return null;
+    /// Returns the groups that hold the files of a label, in the order of their lookup.
+    private List<GroupFiles> groupsOf(String label) {
+        return DEFAULT_LABELS.contains(label)
+                ? List.of(filesOf(label), filesOf(DocumentKey.DEFAULT_GROUP))
+                : List.of(filesOf(label));
+    }
+
+    private record GroupFiles(String group, GitLayout layout) {}
+
+    private GroupFiles filesOf(String group) {
+        Document layout = reader.find(new DocumentKey(namespace, group, GitLayout.DOCUMENT));
+        return new GroupFiles(group, layout == null ? GitLayout.FLAT : layouts.of(layout));
+    }
+
+    private List<String> locations(List<GroupFiles> groups) {
+        List<String> applications = SpringConfigPath.names(path.application());
+        List<String> profiles = SpringConfigPath.names(path.profile());
+        return groups.stream()
+                .flatMap(
+                        each ->
+                                each
+                                        .layout
+                                        .locations(applications, profiles, budget::charge)
+                                        .stream())
+                .distinct()
+                .toList();
+    }
+
+    private @Nullable DocumentContent find(String label, List<GroupFiles> groups, String file) {
+        budget.charge(file.length());
+        for (GroupFiles each : groups) {
+            if (each.layout.problems().get(file) instanceof String problem) {
+                throw new ConfigRequestException(
+                        500,
+                        "Cannot use file '%s' of the Git repository: %s"
+                                .formatted(file.replace(':', '/'), problem));
+            }
+            if (each.layout.nameOf(file) instanceof String name
+                    && reader.resolve(new DocumentKey(namespace, each.group, name), client)
+                            instanceof Document document) {
+                if (!each.group.equals(label) && GitSource.isFromOtherBranch(document, label)) {
+                    hasSkippedOtherBranch = true;
+                    return null;
+                }
+                revisions.add(document.revision());
+                return document.content();
             }
         }
-        if (document == null) {
-            return null;
-        }
-        revisions.add(document.revision());
-        return document.content();
+        return null;
     }
 
     private List<FlatPropertySource> sources() {
         List<FlatPropertySource> sources = new ArrayList<>();
         for (String label : labels()) {
+            List<GroupFiles> groups = groupsOf(label);
             sources.addAll(
-                    new EnvironmentLoader(name -> find(label, name), budget)
+                    new EnvironmentLoader(file -> find(label, groups, file), budget)
                             .load(
+                                    locations(groups),
                                     SpringConfigPath.names("application," + path.application()),
                                     SpringConfigPath.names(path.profile())));
         }
@@ -274,25 +316,33 @@ final class SpringConfigCalls {
     }
 
     private ConfigResponse file(boolean isBinary, boolean resolves) {
-        String file = path.file().replace("(_)", ":");
-        List<String> profiles = SpringConfigPath.names(path.profile() + ",default");
+        DocumentContent content = findFile(path.file().replace("(_)", ":"));
+        if (isBinary) {
+            return new ConfigResponse(BINARY, content.bytes());
+        }
+        return ConfigResponse.text(
+                resolves
+                        ? new LenientPlaceholders(sources(), budget).resolve(content.text())
+                        : content.text());
+    }
+
+    private DocumentContent findFile(String file) {
+        List<String> variants =
+                SpringConfigPath.names(path.profile() + ",default").stream()
+                        .map(
+                                profile ->
+                                        profile.equals("default")
+                                                ? file
+                                                : EnvironmentLoader.withProfile(file, profile))
+                        .toList();
         for (String label : labels()) {
-            for (String profile : profiles) {
-                DocumentContent content =
-                        find(
-                                label,
-                                profile.equals("default")
-                                        ? file
-                                        : EnvironmentLoader.withProfile(file, profile));
-                if (content != null && isBinary) {
-                    return new ConfigResponse(BINARY, content.bytes());
-                }
-                if (content != null) {
-                    return ConfigResponse.text(
-                            resolves
-                                    ? new LenientPlaceholders(sources(), budget)
-                                            .resolve(content.text())
-                                    : content.text());
+            List<GroupFiles> groups = groupsOf(label);
+            for (String directory : locations(groups)) {
+                for (String variant : variants) {
+                    if (find(label, groups, directory + variant)
+                            instanceof DocumentContent content) {
+                        return content;
+                    }
                 }
             }
         }

@@ -58,7 +58,12 @@ public final class SpringConfigHeadFactory implements HeadFactory {
                         Setting.Type.TEXT,
                         SERVICE,
                         "configserver",
-                        "Service name for spring-config.advertised-host: the clients' spring.cloud.config.discovery.service-id."));
+                        "Service name for spring-config.advertised-host: the clients' spring.cloud.config.discovery.service-id."),
+                Setting.of(
+                        Setting.Type.TEXT,
+                        BusRefresher.SETTING,
+                        "",
+                        "Exchange and topic of Spring Cloud Bus, usually springCloudBus. If set, the applications of a namespace are refreshed when its YAML or properties documents change. Use the same value on all nodes."));
     }
 
     @Override
@@ -82,6 +87,7 @@ public final class SpringConfigHeadFactory implements HeadFactory {
         CipherDecryptor decryptor =
                 keyFile.isPresent() ? CipherDecryptor.read(keyFile.get()) : null;
         boolean decryptsForAnonymous = context.settings().isOn(CipherDecryptor.ANONYMOUS_SETTING);
+        GitLayoutCache layouts = new GitLayoutCache();
         GitWebhook webhook = new GitWebhook(context.services());
         ConfigListener listener =
                 new ConfigListener(
@@ -93,8 +99,18 @@ public final class SpringConfigHeadFactory implements HeadFactory {
                                         call,
                                         decryptor,
                                         decryptsForAnonymous,
+                                        layouts,
                                         context.services().find(GitSource.class).orElse(null)),
                         Map.of("/monitor", webhook::handle));
+        String bus = context.settings().text(BusRefresher.SETTING);
+        if (!bus.isEmpty()) {
+            BusRefresher refresher = new BusRefresher(bus, context.services(), context.platform());
+            listener.onClose(
+                    context.platform()
+                                    .threads()
+                                    .every("config-bus", BusRefresher.TICK, refresher::tick)
+                            ::close);
+        }
         String host = context.settings().text(ADVERTISED_HOST);
         if (!host.isEmpty()) {
             AddressAnnouncer announcer =

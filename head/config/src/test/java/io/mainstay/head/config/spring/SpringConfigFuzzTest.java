@@ -29,7 +29,7 @@ class SpringConfigFuzzTest {
                 new EnvironmentLoader(
                                 each -> each.equals(name) ? DocumentContent.wrap(content) : null,
                                 budget)
-                        .load(List.of("shop"), List.of("dev"));
+                        .load(List.of(""), List.of("shop"), List.of("dev"));
         Map<String, Object> merged = MergedProperties.merge(sources);
         LenientPlaceholders placeholders = new LenientPlaceholders(sources, budget);
         merged.values().forEach(value -> placeholders.resolve(value.toString()));
