@@ -43,14 +43,6 @@ record NodeFootprint(
         return sum;
     }
 
-    static void dump(List<NodeProcess> nodes, String n) throws Exception {
-        if (n.equals("a")) Thread.sleep(20000);
-        for (int i = 0; i < 2; i++) {
-            java.nio.file.Files.deleteIfExists(Path.of("/tmp/disk/" + n + i));
-            jcmd(nodes.get(i), "GC.heap_dump /tmp/disk/" + n + i);
-        }
-    }
-
     private static void count(Pattern names, String text, Map<String, Long> counts) {
         names.matcher(text).results().forEach(name -> counts.merge(name.group(1), 1L, Long::sum));
     }
