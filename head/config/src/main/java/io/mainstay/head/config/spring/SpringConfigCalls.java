@@ -158,7 +158,7 @@ final class SpringConfigCalls {
         if (revisions.isEmpty()
                 && (!reader.isCurrent()
                         || hasSkippedOtherBranch
-                        || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
+                        || labels().stream().noneMatch(this::exists))) {
             throw ConfigRequestException.notFound(
                     reader,
                     "No documents for application '%s' in group '%s'"
@@ -194,8 +194,9 @@ final class SpringConfigCalls {
                 .reversed();
     }
 
-    private static boolean isDefault(String label) {
-        return label.equals(DocumentKey.DEFAULT_GROUP) || DEFAULT_LABELS.contains(label);
+    /// Whether a label is a default one, or is mirrored.
+private boolean exists(String label) {
+        return label.equals(DocumentKey.DEFAULT_GROUP) || DEFAULT_LABELS.contains(label) || reader.find(new DocumentKey(namespace, label, GitLayout.DOCUMENT)) != null;
     }
 
     /// Returns the groups that hold the files of a label, in the order of their lookup.
