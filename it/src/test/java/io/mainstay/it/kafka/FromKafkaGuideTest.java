@@ -130,6 +130,35 @@ class FromKafkaGuideTest {
             assertThat(committed(newAdmin, "audit").get(ORDERS_0))
                     .isLessThanOrEqualTo(AUDITED - DELETED);
             assertThat(consumeOrders(after, "audit")).contains("before-0-" + AUDITED, "after-0-1");
+            rollBack(newAdmin, after);
+        }
+    }
+
+    /// Copies the node to an empty broker, which rejects some of the topics' settings.
+    private void rollBack(Admin nodeAdmin, String node) throws Exception {
+        set(nodeAdmin, "customers", "retention.ms", "-1");
+        set(nodeAdmin, "customers", "segment.bytes", "-1");
+        set(nodeAdmin, "orders", "delayed.delivery.enable", "true");
+        set(nodeAdmin, "files", "rocketmq.message.type", "FIFO");
+        try (KafkaProcess kafka = KafkaProcess.start(directory.resolve("empty"));
+                Admin admin = Admin.create(client(kafka.bootstrapServers()))) {
+            String back = kafka.bootstrapServers();
+            List<Copy> current = readAll(node);
+            try (JavaProcess mirror = mirrorMaker(node, back)) {
+                await(mirror, "the topics", () -> hasAllTopics(admin));
+                await(mirror, "all records", () -> readAll(back).size() >= current.size());
+                await(
+                        mirror,
+                        "the offsets",
+                        () ->
+                                committed(admin, "billing")
+                                        .equals(Map.of(ORDERS_0, 72L - DELETED, ORDERS_1, 72L)));
+                mirror.terminate();
+            }
+            assertThat(readAll(back)).isEqualTo(current);
+            assertThat(setting(admin, "customers", "cleanup.policy")).isEqualTo("compact");
+            assertThat(setting(admin, "customers", "retention.ms")).isEqualTo("-1");
+            assertThat(setting(admin, "orders", "retention.ms")).isEqualTo("864000000");
         }
     }
 

@@ -113,6 +113,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                     new DescribeConfigsResourceResult()
                             .setName(setting.key())
                             .setValue(topic.setting(setting))
+                            .setReadOnly(isReadOnly(topic, setting))
                             .setConfigSource(sourceOf(topic, setting))
                             .setConfigType(typeOf(setting).id());
             if (request.includeDocumentation()) {
@@ -129,6 +130,13 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
             all.add(one);
         }
         return all;
+    }
+
+    /// Keeps MirrorMaker from copying a setting that Kafka rejects. It would then create the topic
+    /// without any setting, and so with Kafka's retention.
+    static boolean isReadOnly(TopicView topic, TopicSetting setting) {
+        return topic.settings().get(setting.key()) instanceof String value
+                && !setting.isPortable(value);
     }
 
     private static ConfigType typeOf(TopicSetting setting) {

@@ -193,6 +193,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                     new CreatableTopicConfigs()
                             .setName(setting.key())
                             .setValue(topic.setting(setting))
+                            .setReadOnly(ConfigCalls.isReadOnly(topic, setting))
                             .setConfigSource(ConfigCalls.sourceOf(topic, setting)));
         }
         return configs;
