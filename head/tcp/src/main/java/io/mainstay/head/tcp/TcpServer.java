@@ -182,7 +182,13 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 new ServerBootstrap()
                         .group(loops)
                         .channelFactory(channels)
-                        .handler(new AcceptThrottle())
+                        .handler(
+                                new ChannelInitializer<ServerChannel>() {
+                                    @Override
+                                    protected void initChannel(ServerChannel listener) {
+                                        listener.pipeline().addLast(new AcceptThrottle());
+                                    }
+                                })
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
