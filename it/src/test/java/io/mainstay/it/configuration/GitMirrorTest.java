@@ -135,7 +135,7 @@ class GitMirrorTest {
             awaitShop(node, "feature(_)x", "a: feature");
             awaitShop(node, "v1", "a: 1");
             assertThat(get(node, "/shop/default/unlisted").status()).isEqualTo(404);
-assertThat(get(node, "/absent/default/v1").status()).isEqualTo(200);
+            assertThat(get(node, "/absent/default/v1").status()).isEqualTo(200);
             assertThat(get(node, "/shop/default/master/web/site.conf").body()).isEqualTo("on");
 
             new DocumentPublisher(node).publish("own.yml", "b: 1");

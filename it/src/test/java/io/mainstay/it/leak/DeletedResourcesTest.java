@@ -36,14 +36,13 @@ class DeletedResourcesTest {
     private static final int CLIENT_THREADS = 6;
 
     /// Some leases and idle caches last for a minute.
-    private static final Duration SETTLE_TIMEOUT =
-            Duration.ofMinutes(4);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(4);
 
     /// Parts of the names of the classes whose objects may outlive a resource, each with its bound.
     private static final List<String> BOUNDED =
             List.of(
                     // Raft groups, whose logs stay until their segments are cleaned.
-"kernel.group.",
+                    "kernel.group.",
                     "platform.real.",
                     // documents.history-bytes and kv.history-bytes.
                     "configuration.api.",
@@ -60,9 +59,10 @@ class DeletedResourcesTest {
                     // Entries that expire after 15 minutes or an hour.
                     "head.base.traffic.",
                     "CounterRateTracker",
-                    "ProposalDeduplicator", "LostServiceTracker",
-// A ring of recent events.
-"HistoryEvent",
+                    "ProposalDeduplicator",
+                    "LostServiceTracker",
+                    // A ring of recent events.
+                    "HistoryEvent",
                     // Tables that are pruned when they have doubled.
                     "SessionExpiryClock",
                     "ExchangeCounters",
@@ -124,7 +124,7 @@ class DeletedResourcesTest {
                     "spring-config.port=" + ports.get("spring-config"),
                     "gateway.port=" + ports.get("gateway"));
             cluster.join("gateway.port=" + ReservedPorts.reserve());
-cluster.join("gateway.port=" + ReservedPorts.reserve());
+            cluster.join("gateway.port=" + ReservedPorts.reserve());
             cluster.awaitBalanced();
             Tenant root = new Tenant(cluster.node(1), ports, Tenant.ROOT, "default");
             root.admin(
@@ -149,7 +149,7 @@ cluster.join("gateway.port=" + ReservedPorts.reserve());
     }
 
     /// Ignores the classes of the JDK and of libraries, which also grow with compiled code and with elections.
-private static Map<String, Long> leaks(NodeFootprint before, NodeFootprint after) {
+    private static Map<String, Long> leaks(NodeFootprint before, NodeFootprint after) {
         Map<String, Long> leaks =
                 new TreeMap<>(NodeFootprint.growth(before.objects(), after.objects(), ROUNDS));
         leaks.keySet()

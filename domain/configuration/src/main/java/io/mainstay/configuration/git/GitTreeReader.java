@@ -77,7 +77,9 @@ final class GitTreeReader {
             }
         }
         // It also shows that a label exists, whatever applications have files in it.
-if (!searchPaths.isEmpty() || !problems.isEmpty() || !group.equals(DocumentKey.DEFAULT_GROUP)) {
+        if (!searchPaths.isEmpty()
+                || !problems.isEmpty()
+                || !group.equals(DocumentKey.DEFAULT_GROUP)) {
             addLayout(paths, shortened, problems);
         }
         return new Commit(List.copyOf(drafts.values()), kept, reported);

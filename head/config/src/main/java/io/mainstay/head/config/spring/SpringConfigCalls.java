@@ -195,8 +195,10 @@ final class SpringConfigCalls {
     }
 
     /// Whether a label is a default one, or is mirrored.
-private boolean exists(String label) {
-        return label.equals(DocumentKey.DEFAULT_GROUP) || DEFAULT_LABELS.contains(label) || reader.find(new DocumentKey(namespace, label, GitLayout.DOCUMENT)) != null;
+    private boolean exists(String label) {
+        return label.equals(DocumentKey.DEFAULT_GROUP)
+                || DEFAULT_LABELS.contains(label)
+                || reader.find(new DocumentKey(namespace, label, GitLayout.DOCUMENT)) != null;
     }
 
     /// Returns the groups that hold the files of a label, in the order of their lookup.
