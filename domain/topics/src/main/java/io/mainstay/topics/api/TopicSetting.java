@@ -1,8 +1,5 @@
 package io.mainstay.topics.api;
 
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
@@ -239,23 +236,6 @@ public enum TopicSetting {
         return this == DELAYED_DELIVERY_ENABLE
                 || this == ROCKETMQ_MESSAGE_TYPE
                 || this == ROCKETMQ_ORDER;
-    }
-
-    /// Whether any Kafka broker accepts this key with this value.
-    public boolean isPortable(String value) {
-        ConfigDef.ConfigKey kafka = LogConfig.configKeys().get(key);
-        if (kafka == null || (this == REMOTE_STORAGE_ENABLE && Boolean.parseBoolean(value))) {
-            return false;
-        }
-        try {
-            Object parsed = ConfigDef.parseType(key, value, kafka.type);
-            if (kafka.validator != null) {
-                kafka.validator.ensureValid(key, parsed);
-            }
-            return true;
-        } catch (ConfigException rejected) {
-            return false;
-        }
     }
 
     public Kind kind() {
