@@ -74,6 +74,38 @@ class TcpServerTest {
     }
 
     @Test
+    void portIsClosedDuringEachOutageAndOpensAgain() throws Exception {
+        ProtocolTraffic traffic = ProtocolTraffic.untracked("echo");
+        server.close();
+        server = new TcpServer<>(traffic, new TcpLimits(100, Duration.ZERO));
+        Endpoint endpoint = server.listen(port(0), Echo::new);
+        for (int outage = 0; outage < 2; outage++) {
+            try (Socket socket = connected(endpoint)) {
+                assertThat(exchange(socket, "hello")).isEqualTo("hello");
+                traffic.setRejecting(true);
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+            awaitListening(endpoint, false);
+            traffic.setRejecting(false);
+            awaitListening(endpoint, true);
+        }
+    }
+
+    private void awaitListening(Endpoint endpoint, boolean wanted) throws InterruptedException {
+        while (isListening(endpoint) != wanted) {
+            Thread.sleep(10);
+        }
+    }
+
+    private boolean isListening(Endpoint endpoint) {
+        try (Socket _ = connected(endpoint)) {
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    @Test
     void clientsAreServedAndNotifiedOnShutdown() throws Exception {
         Endpoint endpoint = server.listen(port(0), Echo::new);
         assertThat(endpoint.url()).isEqualTo("echo://127.0.0.1:" + endpoint.port());

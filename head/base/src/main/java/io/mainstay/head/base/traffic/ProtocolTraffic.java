@@ -73,7 +73,7 @@ public final class ProtocolTraffic {
         disconnectors.add(task);
     }
 
-    void setRejecting(boolean rejects) {
+    public void setRejecting(boolean rejects) {
         isRejecting = rejects;
         if (rejects) {
             disconnectors.forEach(Runnable::run);
