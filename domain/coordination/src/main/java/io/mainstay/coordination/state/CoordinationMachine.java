@@ -206,7 +206,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 changedSessions.add(session.id);
             }
         }
-        stored.remove(name).clear();
+        stored.remove(name);
+        state.clear();
         changedNamespaces.add(state);
         advanceZxid(zxid() + 1);
         return true;
