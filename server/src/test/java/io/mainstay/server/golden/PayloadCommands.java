@@ -87,6 +87,7 @@ final class PayloadCommands {
             case PartitionCommand.Delete c -> PartitionCommandCodec.delete(c.partition());
             case PartitionCommand.ExpireProducers c ->
                     PartitionCommandCodec.expireProducers(c.idleMs());
+            case PartitionCommand.AllowSequenceGaps _ -> PartitionCommandCodec.allowSequenceGaps();
             case PartitionCommand.Truncate c ->
                     PartitionCommandCodec.truncate(c.partition(), c.from());
             case PartitionCommand.Rewrite c ->

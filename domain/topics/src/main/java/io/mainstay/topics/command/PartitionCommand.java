@@ -76,6 +76,9 @@ public sealed interface PartitionCommand {
     /// Deletes the state of the producers that have not written for this long, in all partitions.
     record ExpireProducers(long idleMs) implements PartitionCommand {}
 
+    /// Lets every producer skip sequence numbers once, because a restore has lost its latest batches.
+    record AllowSequenceGaps() implements PartitionCommand {}
+
     /// Stores a batch that a compaction pass has rewritten. Its records keep their offsets.
     /// Consumers see it once the pass finishes.
     ///

@@ -3,6 +3,7 @@ package io.mainstay.topics.command;
 import io.mainstay.common.Check;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.topics.command.PartitionCommand.AllowSequenceGaps;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
 import io.mainstay.topics.command.PartitionCommand.Decide;
@@ -30,6 +31,7 @@ import java.util.List;
 ///                          | finish compaction: pass (4) | start (8) | end (8) | batches (4)
 ///                          | checked append: leaderEpoch (4) | check << 4 + end (1) | batch
 /// kind (1) | idleMs (8): expire producers
+/// kind (1): allow sequence gaps
 /// ```
 /// Big-endian. A checked append stores its transaction number in the batch's base offset, which is
 /// overwritten when the batch is read.
@@ -47,6 +49,7 @@ public final class PartitionCommandCodec {
 
     private static final byte CHECKED_APPEND = 16;
     private static final byte EXPIRE_PRODUCERS = 32;
+    private static final byte ALLOW_SEQUENCE_GAPS = 33;
     private static final int CHECK_SHIFT = 4;
     private static final int END_MASK = 0x0f;
     private static final int HEADER_BYTES = 9;
@@ -73,6 +76,7 @@ public final class PartitionCommandCodec {
                         default -> FormatLevel.V0_3;
                     };
             case ExpireProducers _ -> FormatLevel.V0_4;
+            case AllowSequenceGaps _ -> FormatLevel.V0_5;
             default -> LEVEL;
         };
     }
@@ -115,6 +119,10 @@ public final class PartitionCommandCodec {
 
     public static ByteBuffer expireProducers(long idleMs) {
         return header(EXPIRE_PRODUCERS, idleMs, HEADER_BYTES).flip();
+    }
+
+    public static ByteBuffer allowSequenceGaps() {
+        return ByteBuffer.wrap(new byte[] {ALLOW_SEQUENCE_GAPS});
     }
 
     public static ByteBuffer truncate(long partition, long from) {
@@ -201,6 +209,9 @@ public final class PartitionCommandCodec {
         byte kind = rest.get();
         if (kind == EXPIRE_PRODUCERS) {
             return new ExpireProducers(rest.getLong());
+        }
+        if (kind == ALLOW_SEQUENCE_GAPS) {
+            return new AllowSequenceGaps();
         }
         long partition = rest.getLong();
         return switch (kind) {

@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 /// **First batches.** If a producer's first batch fails and the next one is stored, every retry of
 /// the first is out of order. A partition therefore rejects an unknown producer that does not start
 /// at sequence 0, with a retriable error. Producers retry their oldest batch first. If the same
-/// batch arrives again, none is missing: the partition has expired the producer's state, and
-/// accepts the batch.
+/// batch arrives again, none is missing: the partition has expired the producer's state, or a
+/// restore has lost its batches, and it accepts the batch.
 ///
 /// **Memory.** While the store of producers is full, a partition accepts only the producers that it
 /// knows. It never forgets one to make room, because a retry could then be stored twice.
@@ -258,8 +258,7 @@ final class ProducerAppendHandler {
                             return;
                         }
                         onRejectedStart(key, sequence);
-                    } else if (lowest != null
-                            && outcome instanceof Result.Applied(AppendedBatch.Stored _)) {
+                    } else if (lowest != null && outcome instanceof Result.Applied) {
                         rejectedStarts.remove(key);
                     }
                     done.accept(outcome);

@@ -13,6 +13,7 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
@@ -40,6 +41,7 @@ import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
@@ -393,12 +395,13 @@ public final class TopicsDomain implements Domain {
                             new ProducerTransactionCommand.FenceAll(),
                             true)
                     .addTo(entry, MachineId.PRODUCERS);
+            entry.add(MachineId.LOGS, FormatLevel.V0_5, PartitionCommandCodec.allowSequenceGaps());
         }
     }
 
     /// Offsets go back with their records, and committed ones with them. Leader epochs are raft terms, which jump, so consumers detect the
-    /// truncation. A member of a lost generation joins again, and an idempotent producer gets a sequence
-    /// error and bumps its epoch. Transactional producers are fenced by [#addRestoreCommands], and decided
+    /// truncation. A member of a lost generation joins again, and an idempotent producer continues with its next
+    /// sequence number. Transactional producers are fenced by [#addRestoreCommands], and decided
     /// transactions complete. Delayed and half messages are pending again, and their check-backs continue.
     @Override
     public void afterRestore() throws InterruptedException {

@@ -33,12 +33,7 @@ final class OvertakenAppendGuard {
             return new Rejected<>(AppendError.TOO_MANY_PRODUCERS, "No memory for a new producer");
         }
         if (producer == null) {
-            return !marker && checked.check() == SequenceCheck.STRICT && header.sequence() != 0
-                    ? new Rejected<>(
-                            AppendError.NOT_FIRST_BATCH,
-                            "The first batch of producer %d in this partition has sequence number %d, not 0"
-                                    .formatted(header.producerId(), header.sequence()))
-                    : null;
+            return marker ? null : rejectionOfFirst(checked);
         }
         boolean ended = checked.transaction() != 0 && checked.transaction() <= producer.lastMarker;
         if (marker) {
@@ -46,6 +41,9 @@ final class OvertakenAppendGuard {
         }
         if (header.producerEpoch() < producer.epoch || producer.duplicateOf(header) != null) {
             return null;
+        }
+        if (!ended && producer.allowsGap()) {
+            return rejectionOfFirst(checked);
         }
         if (ended) {
             // The leader saw the transaction open. It verifies the producer's retry again.
@@ -59,6 +57,17 @@ final class OvertakenAppendGuard {
                         AppendError.OUTSIDE_TRANSACTION,
                         "Producer %d has an open transaction in this partition, but the batch is not transactional"
                                 .formatted(producer.id))
+                : null;
+    }
+
+    /// A batch without a known predecessor may have overtaken it.
+    private static @Nullable Result<AppendedBatch> rejectionOfFirst(CheckedAppend checked) {
+        BatchHeader header = checked.append().header();
+        return checked.check() == SequenceCheck.STRICT && header.sequence() != 0
+                ? new Rejected<>(
+                        AppendError.NOT_FIRST_BATCH,
+                        "The first batch of producer %d in this partition has sequence number %d, not 0"
+                                .formatted(header.producerId(), header.sequence()))
                 : null;
     }
 }

@@ -214,6 +214,10 @@ final class PartitionState {
         }
     }
 
+    void allowSequenceGaps() {
+        producers.values().forEach(ProducerState::allowGap);
+    }
+
     /// @return whether a producer expired
     boolean expireProducers(long timeMs, long idleMs) {
         return producers

@@ -14,6 +14,7 @@ import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.AppendedBatch.Stored;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.command.PartitionCommand;
+import io.mainstay.topics.command.PartitionCommand.AllowSequenceGaps;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
 import io.mainstay.topics.command.PartitionCommand.Decide;
@@ -277,6 +278,10 @@ public final class PartitionsMachine
                 partition.truncate(from);
                 changed.add(id);
                 yield new Result.Applied<>(new Stored(partition.start(), partition.start()));
+            }
+            case AllowSequenceGaps _ -> {
+                partitions.values().forEach(PartitionState::allowSequenceGaps);
+                yield DONE;
             }
             case ExpireProducers(long idleMs) -> {
                 partitions.values().stream()

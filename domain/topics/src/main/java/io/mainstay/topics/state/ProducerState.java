@@ -37,6 +37,9 @@ final class ProducerState {
 
     private record Batch(int firstSequence, int lastSequence, long baseOffset) {}
 
+    /// Stands for the batches that a restore has lost. It is the duplicate of none.
+    private static final Batch LOST = new Batch(-1, -1, -1);
+
     enum Order {
         NEXT,
         GAP,
@@ -64,6 +67,9 @@ final class ProducerState {
         if (header.producerEpoch() < epoch) {
             return Order.FENCED;
         }
+        if (allowsGap()) {
+            return Order.NEXT;
+        }
         if (header.producerEpoch() > epoch) {
             // An unknown producer may start at any sequence number, because its earlier state may
             // have expired.
@@ -78,6 +84,9 @@ final class ProducerState {
 
     void add(BatchHeader header, long baseOffset) {
         updateEpoch(header.producerEpoch());
+        if (allowsGap()) {
+            recentBatches.removeLast();
+        }
         if (recentBatches.size() == RETAINED_BATCHES) {
             recentBatches.removeFirst();
         }
@@ -85,6 +94,18 @@ final class ProducerState {
         if (header.isTransactional() && transactionStartOffset < 0) {
             transactionStartOffset = baseOffset;
         }
+    }
+
+    /// Lets the next batch start at any sequence number, but still detects duplicates. librdkafka
+    /// would treat the gap as a fatal error. An open transaction must not continue.
+    void allowGap() {
+        if (transactionStartOffset < 0 && !allowsGap()) {
+            recentBatches.add(LOST);
+        }
+    }
+
+    boolean allowsGap() {
+        return LOST.equals(recentBatches.peekLast());
     }
 
     /// A new epoch restarts the sequence numbers.

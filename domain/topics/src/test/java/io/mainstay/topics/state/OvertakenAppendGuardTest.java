@@ -35,7 +35,7 @@ class OvertakenAppendGuardTest {
     private Result<AppendedBatch> apply(ByteBuffer command) {
         address += 1_000;
         Result<AppendedBatch> outcome =
-                machine.apply(0, 1, machine.decode(FormatLevel.V0_3, command, address)).reply();
+                machine.apply(0, 1, machine.decode(FormatLevel.V0_5, command, address)).reply();
         machine.publish(0);
         return outcome;
     }
@@ -102,5 +102,32 @@ class OvertakenAppendGuardTest {
         assertThat(reason(record(1, 1))).isEqualTo(AppendError.NOT_FIRST_BATCH);
         assertThat(record(1, 0))
                 .matches(result -> result instanceof Result.Applied(AppendedBatch.Stored _));
+    }
+
+    @Test
+    void afterARestoreAProducerSkipsSequenceNumbersOnce() {
+        for (int sequence = 0; sequence < 5; sequence++) {
+            idempotent(sequence, SequenceCheck.STRICT);
+        }
+        apply(PartitionCommandCodec.allowSequenceGaps());
+
+        assertThat(idempotent(0, SequenceCheck.STRICT))
+                .matches(result -> result instanceof Result.Applied(AppendedBatch.Duplicate _));
+        assertThat(reason(idempotent(20, SequenceCheck.STRICT)))
+                .isEqualTo(AppendError.NOT_FIRST_BATCH);
+        idempotent(20, SequenceCheck.ANY_START);
+        assertThat(reason(idempotent(22, SequenceCheck.ANY_START)))
+                .isEqualTo(AppendError.SEQUENCE_GAP);
+        idempotent(21, SequenceCheck.STRICT);
+        assertThat(view().end()).isEqualTo(7);
+    }
+
+    private Result<AppendedBatch> idempotent(int sequence, SequenceCheck check) {
+        ByteBuffer batch = TestBatches.idempotent(1, PRODUCER, 0, sequence);
+        return apply(
+                PartitionCommandCodec.checked(
+                        PartitionCommandCodec.append(PARTITION, 1, TransactionEnd.NONE, batch),
+                        0,
+                        check));
     }
 }

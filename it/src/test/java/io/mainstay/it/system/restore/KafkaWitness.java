@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -19,6 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,9 +45,12 @@ final class KafkaWitness implements RestoreWitness.Clients {
     /// A member of a group, and a consumer that has only its position.
     private final List<KafkaConsumer<String, String>> consumers;
 
+    /// An idempotent producer of librdkafka, which stops at a sequence error.
+    private final Process kcat;
+
     private int restores;
 
-    KafkaWitness(List<? extends TestNode> nodes) {
+    KafkaWitness(List<? extends TestNode> nodes) throws IOException {
         servers =
                 nodes.stream()
                         .map(node -> node.address() + ":" + node.kafkaPort())
@@ -52,6 +58,21 @@ final class KafkaWitness implements RestoreWitness.Clients {
         producer = producer("client.id");
         transactional = producer("transactional.id");
         consumers = List.of(consumer("group.id"), consumer("client.id"));
+        kcat =
+                new ProcessBuilder(
+                                TestTools.require("kcat"),
+                                "-P",
+                                "-E",
+                                "-b",
+                                servers,
+                                "-t",
+                                "lines",
+                                "-p",
+                                "0",
+                                "-X",
+                                "enable.idempotence=true")
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
     }
 
     private KafkaProducer<String, String> producer(String idKey) {
@@ -94,6 +115,22 @@ final class KafkaWitness implements RestoreWitness.Clients {
         return values;
     }
 
+    /// kcat reads its input in blocks, so further lines push the first one out.
+    private void sendWithKcat(String value) throws IOException {
+        kcat.getOutputStream().write((value + "\n").repeat(2_000).getBytes(StandardCharsets.UTF_8));
+        kcat.getOutputStream().flush();
+        try (KafkaConsumer<String, String> reader = consumer("client.id")) {
+            TopicPartition lines = new TopicPartition("lines", 0);
+            reader.assign(List.of(lines));
+            Conditions.await(
+                    "kcat's record " + value,
+                    TIMEOUT,
+                    () ->
+                            reader.poll(Duration.ofMillis(200)).records(lines).stream()
+                                    .anyMatch(each -> value.equals(each.value())));
+        }
+    }
+
     private void awaitConsumed(List<String> values) {
         for (KafkaConsumer<String, String> consumer : consumers) {
             Set<String> missing = new HashSet<>(values);
@@ -114,6 +151,7 @@ final class KafkaWitness implements RestoreWitness.Clients {
         consumers.getFirst().subscribe(List.of(TOPIC));
         consumers.getLast().assign(List.of(PARTITION));
         awaitConsumed(kept);
+        sendWithKcat("kept");
         // As if the partition's replica were older than that of the offsets.
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
             admin.alterConsumerGroupOffsets("ahead", Map.of(PARTITION, new OffsetAndMetadata(150)))
@@ -128,6 +166,7 @@ final class KafkaWitness implements RestoreWitness.Clients {
     @Override
     public void afterBackup(TestNode node) throws Exception {
         awaitConsumed(send("lost", 100));
+        sendWithKcat("lost");
         transactional.send(new ProducerRecord<>("payments", 0, null, "lost")).get();
     }
 
@@ -135,6 +174,7 @@ final class KafkaWitness implements RestoreWitness.Clients {
     public void afterRestore(TestNode node) throws Exception {
         restores++;
         awaitConsumed(send("new" + restores + "-", 300 * restores));
+        sendWithKcat("new" + restores);
         if (restores == 1) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
                 var offsets =
@@ -157,6 +197,7 @@ final class KafkaWitness implements RestoreWitness.Clients {
 
     @Override
     public void close() {
+        kcat.destroyForcibly();
         producer.close(Duration.ZERO);
         transactional.close(Duration.ZERO);
         consumers.forEach(consumer -> consumer.close(CloseOptions.timeout(Duration.ZERO)));
