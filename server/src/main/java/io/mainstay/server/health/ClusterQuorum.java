@@ -85,12 +85,14 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
     /// Returns how many more voters the group can lose after losing `without`. A negative result
     /// means that it has no quorum.
     private int faultTolerance(RaftGroupReport group, Set<Integer> without) {
-        long inSync =
-                group.voters().stream()
-                        .filter(
-                                voter ->
-                                        !without.contains(voter) && snapshot.isInSync(voter, group))
-                        .count();
-        return (int) inSync - (group.voters().size() / 2 + 1);
+        List<Integer> inSync =
+                snapshot.inSyncVoters(group).stream()
+                        .filter(voter -> !without.contains(voter))
+                        .toList();
+        int spare = inSync.size() - (group.voters().size() / 2 + 1);
+        // Partitioned voters may not reach each other, so they count as one after a further loss.
+        int partitioned = (int) inSync.stream().filter(snapshot::isPartitioned).count();
+        int linkedSpare = spare - Math.max(0, partitioned - 1);
+        return without.isEmpty() ? Math.max(linkedSpare, Math.min(spare, 0)) : linkedSpare;
     }
 }

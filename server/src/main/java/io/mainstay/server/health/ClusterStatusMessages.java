@@ -138,6 +138,9 @@ public final class ClusterStatusMessages {
             if (!behind.isEmpty()) {
                 return behind + " has not caught up yet";
             }
+            if (snapshot.names().keySet().stream().anyMatch(snapshot::isPartitioned)) {
+                return "links between nodes are down";
+            }
             return quorum.hasRemovedVoter()
                     ? "a node was just removed"
                     : "some raft groups still lack voters";

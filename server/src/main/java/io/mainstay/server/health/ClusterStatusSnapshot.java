@@ -255,6 +255,10 @@ public record ClusterStatusSnapshot(
         return impairments.getOrDefault(node, Set.of()).contains(Impairment.DISK_LOW);
     }
 
+    boolean isPartitioned(int node) {
+        return impairments.getOrDefault(node, Set.of()).contains(Impairment.PARTITIONED);
+    }
+
     public NodeCapacity capacity(int node) {
         return capacities.getOrDefault(node, NodeCapacity.UNKNOWN);
     }

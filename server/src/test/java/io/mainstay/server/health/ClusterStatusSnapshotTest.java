@@ -216,6 +216,18 @@ class ClusterStatusSnapshotTest {
     }
 
     @Test
+    void nodeBetweenTwoPartitionedNodesMayNotStop() {
+        Set<Impairment> partitioned = Set.of(Impairment.PARTITIONED);
+        ClusterStatusSnapshot cut =
+                snapshot(3, List.of(1, 2, 3), 1, 2, 3)
+                        .with(Set.of(), Map.of(1, partitioned, 2, partitioned));
+
+        assertThat(cut.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+        assertThat(List.of(1, 2, 3)).filteredOn(cut::canStop).containsExactly(1, 2);
+        assertThat(cut.messages().summary()).startsWith("No node but n1 or n2 may be lost");
+    }
+
+    @Test
     void criticalZoneIsReported() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
         assertThat(three.messages().zoneMessage(Map.of(1, "", 2, "", 3, ""))).isEmpty();
