@@ -98,6 +98,14 @@ class DiskLimitsTest {
                                             "{\"routingKey\":\"backlog\",\"body\":\"m\"}")
                                     .status())
                     .isEqualTo(503);
+            channel.queueDeclare("notify", true, false, false, null);
+            String message =
+                    """
+        {"gid":"late","trans_type":"msg","retry_interval":1,"steps":[{"action":"queue:///notify"}],"payloads":["{}"]}""";
+            TestHttp.call(
+                    "POST", "http://127.0.0.1:" + node.dtmPort() + "/api/dtmsvr/submit", message);
+            awaitText(node, "/api/v1/transactions/late", "disk-bytes");
+            assertThat(channel.messageCount("notify")).isZero();
             List<Future<?>> blocked = new ArrayList<>();
             for (Protocol protocol : Protocol.values()) {
                 ProtocolClient client = protocol.connect(node, false);
@@ -134,6 +142,8 @@ class DiskLimitsTest {
             for (Future<?> publish : blocked) {
                 publish.get();
             }
+            Conditions.awaitValue(
+                    "the transaction's message", TIMEOUT, () -> channel.basicGet("notify", true));
             produce(node);
             awaitText(node, "/api/v1/overview", "disk-quota-reached");
             kafka.deleteRecords(Map.of(LOGS, RecordsToDelete.beforeOffset(2))).all().get();

@@ -37,14 +37,21 @@ public record NodeConfig(
     public record Journal(int segmentBytes, long watermarkBytes, long reserveBytes) {
         private static final long MAX_DEFAULT_RESERVE_BYTES = 2L << 30;
 
+        /// The segments, spares included, that an idle journal can keep.
+        private static final long IDLE_SEGMENTS = 6;
+
         /// Returns the reserve on a disk of this size. The journal grows by whole segments, so a
-        /// reserve of less than two could be gone when it is reached.
+        /// reserve of less than two could be gone when it is reached. On a small disk it leaves
+        /// room for the journal, or publishers would stay blocked without any stored message.
         public long reserveBytesOn(long diskBytes) {
-            return reserveBytes > 0
-                    ? reserveBytes
-                    : Math.max(
+            if (reserveBytes > 0) {
+                return reserveBytes;
+            }
+            long wanted =
+                    Math.max(
                             2L * segmentBytes,
                             Math.min(diskBytes / 100, MAX_DEFAULT_RESERVE_BYTES));
+            return Math.clamp(diskBytes - watermarkBytes - IDLE_SEGMENTS * segmentBytes, 0, wanted);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.transactions.calls;
 
+import io.mainstay.common.DiskQuota;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
@@ -55,6 +57,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     private static final int TRANSIENT = 1;
 
     private final Messaging messaging;
+    private final DiskQuota diskQuota;
     private final Clock clock;
     private final WorkerPool thread;
 
@@ -74,8 +77,9 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     private long sequence;
 
     /// Starts a thread. Call [#expireChecks] periodically.
-    public QueueBranchCaller(Platform platform, Messaging messaging) {
+    public QueueBranchCaller(Platform platform, Messaging messaging, DiskQuota diskQuota) {
         this.messaging = messaging;
+        this.diskQuota = diskQuota;
         this.clock = platform.clock();
         this.thread = new WorkerPool(platform.threads(), "mainstay-queue-branches", 1);
     }
@@ -97,6 +101,9 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                     QueueAddress address = QueueAddress.parse(call.target(), call.namespace());
                     if (call.op() == BranchOperation.CHECK) {
                         sendCheck(call, done);
+                    } else if (diskQuota.rejection(NamespaceName.ofVhost(address.vhost()))
+                            instanceof String rejection) {
+                        done.accept(CallResult.unknown(rejection));
                     } else if (call.target().startsWith(QueueAddress.MESSAGE_SCHEME)) {
                         publishEncoded(call, address, done);
                     } else {

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.DiskQuota;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
@@ -110,7 +111,11 @@ public final class TransactionDomain implements Domain {
     }
 
     private void startQueueBranches(Messaging messaging, ServiceRuntime runtime) {
-        QueueBranchCaller queues = new QueueBranchCaller(context.platform(), messaging);
+        QueueBranchCaller queues =
+                new QueueBranchCaller(
+                        context.platform(),
+                        messaging,
+                        context.services().find(DiskQuota.class).orElse(DiskQuota.NONE));
         StoppableBranchCaller stoppable = new StoppableBranchCaller(queues);
         stopQueueBranches =
                 () -> {
