@@ -26,7 +26,7 @@ public enum DiscardReason {
             "messages", "Their exclusive queue was deleted, as it is when its connection closes"),
     QUEUE_NODE_LOST(
             "queues",
-            "They were non-durable, and their node restarted, was down, or was unreachable for amqp.leader-timeout-ms"),
+            "They were non-durable, and their node restarted, was down, or stayed unreachable"),
     QUEUE_REPLICAS_REMOVED("queues", "All their replicas were on nodes that were removed"),
     STREAM_RETENTION("messages", "Their stream exceeded its x-max-age or x-max-length-bytes"),
     TOPIC_RETENTION("offsets", "Their topic exceeded its retention.ms or retention.bytes"),

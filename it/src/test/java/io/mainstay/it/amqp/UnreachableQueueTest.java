@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
@@ -12,12 +13,14 @@ import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.RawMqttClient;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +66,42 @@ class UnreachableQueueTest {
             assertThat(AmqpTestContext.drain(subscriber, idle)).containsExactly("kept");
             await().until(() -> !uncancellable.isOpen());
             assertThat(uncancellable.getCloseReason()).hasMessageContaining("reply-code=404");
+        }
+    }
+
+    @Test
+    void clientDeclaresItsExclusiveQueueAgainAtAnotherNode(@TempDir Path home) throws Exception {
+        try (var cluster = TestCluster.processes(home, 3);
+                Connection healthy = connect(cluster.node(2))) {
+            cluster.awaitBalanced();
+            Connection lost = connect(cluster.node(1));
+            for (String queue : List.of("hung", "killed")) {
+                lost.createChannel().queueDeclare(queue, false, true, true, null);
+            }
+            assertThatThrownBy(
+                            () ->
+                                    healthy.createChannel()
+                                            .queueDeclare("hung", false, true, true, null))
+                    .hasStackTraceContaining("reply-code=405");
+            Channel channel = healthy.createChannel();
+
+            cluster.node(1).process().pause();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(
+                            () ->
+                                    TestHttp.get(cluster.node(2).httpUrl() + "/api/v1/cluster")
+                                            .body()
+                                            .contains("away"));
+            channel.queueDeclare("hung", false, true, true, null);
+            cluster.node(1).kill();
+            channel.queueDeclare("killed", false, true, true, null);
+
+            channel.confirmSelect();
+            for (String queue : List.of("hung", "killed")) {
+                AmqpTestContext.sendConfirmed(channel, queue, "served");
+                assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("served");
+            }
+            lost.abort();
         }
     }
 

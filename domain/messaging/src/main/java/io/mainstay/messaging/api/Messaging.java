@@ -50,6 +50,12 @@ public interface Messaging {
     /// read.
     boolean isAvailable(QueueView queue);
 
+    /// Deletes an exclusive queue if its node stays unreachable, so that its owner can declare it at
+    /// another node. Runs `then` on any thread, at once if the node is reachable.
+    default void releaseIfOwnerIsLost(QueueView queue, Runnable then) {
+        then.run();
+    }
+
     /// Returns the names of the nodes that host a queue, or `null` if the queue is on this node
     /// only or its placement is unknown.
     default @Nullable QueuePlacement placement(QueueView queue) {

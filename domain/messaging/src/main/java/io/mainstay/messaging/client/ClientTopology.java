@@ -282,9 +282,9 @@ public final class ClientTopology {
                                 core.refresh(() -> run(attempt, result, true, retries));
                             } else if (error.kind() == Kind.QUEUE_LOCKED
                                     && retries < BrokerClient.MAX_LOCK_RETRIES) {
-                                client.transport.retryAfterCleanup(
-                                        retries,
-                                        () -> run(attempt, result, refreshed, retries + 1));
+                                Runnable retry = () -> run(attempt, result, refreshed, retries + 1);
+                                core.afterLostOwner(
+                                        () -> client.transport.retryAfterCleanup(retries, retry));
                             } else {
                                 result.completeExceptionally(error);
                             }

@@ -54,6 +54,9 @@ public final class MessagingClient<E extends Exception> {
     private @Nullable QueueSession session;
     private @Nullable ConnectionWindow window;
 
+    /// The exclusive queue of another connection that the last rejected request needed.
+    private @Nullable QueueView lockedQueue;
+
     private int consumers;
     private int channels;
     private boolean closed;
@@ -190,9 +193,22 @@ public final class MessagingClient<E extends Exception> {
     /// @throws E if the queue is exclusive to another connection
     public void checkOwner(QueueView queue) throws E {
         if (queue.isExclusive() && !queue.owner().equals(identity.id)) {
+            lockedQueue = queue;
             throw errors.create(
                     ClientErrors.Kind.QUEUE_LOCKED,
                     EquivalenceRules.lockedMessage(queue.vhost(), queue.name()));
+        }
+    }
+
+    /// Runs the retry of a request that [#checkOwner] may have rejected, once the queue of a lost node
+    /// is deleted.
+    public void afterLostOwner(Runnable retry) {
+        QueueView queue = lockedQueue;
+        lockedQueue = null;
+        if (queue == null) {
+            retry.run();
+        } else {
+            services.messaging().releaseIfOwnerIsLost(queue, () -> eventLoop.execute(retry));
         }
     }
 

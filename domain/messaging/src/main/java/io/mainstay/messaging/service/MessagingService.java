@@ -386,6 +386,11 @@ public final class MessagingService implements Messaging, AutoCloseable {
     }
 
     @Override
+    public void releaseIfOwnerIsLost(QueueView queue, Runnable then) {
+        router.releaseIfOwnerIsLost(queue, then);
+    }
+
+    @Override
     public @Nullable QueuePlacement placement(QueueView queue) {
         return router.placement(topics.raftGroupOf(queue));
     }

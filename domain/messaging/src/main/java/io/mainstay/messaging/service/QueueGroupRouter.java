@@ -211,6 +211,15 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                 .thenAccept(done);
     }
 
+    /// See [Messaging#releaseIfOwnerIsLost].
+    void releaseIfOwnerIsLost(QueueView queue, Runnable then) {
+        if (remoteQueues instanceof RemoteQueueService remote) {
+            remote.releaseIfOwnerIsLost(queue.id(), queue.group(), then);
+        } else {
+            then.run();
+        }
+    }
+
     /// See [Messaging#isAvailable].
     boolean isAvailable(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);

@@ -27,6 +27,9 @@ final class QueueLeaderLocator implements QueueClusterView {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueLeaderLocator.class);
 
+    /// An isolated node disconnects its clients after half of this time.
+    private static final long CLIENTS_LOST_MS = 10_000;
+
     private final HostedQueueGroups hosted;
     private final MessagingClusterView nodes;
     private final Supplier<Topology> topology;
@@ -117,6 +120,11 @@ final class QueueLeaderLocator implements QueueClusterView {
     }
 
     @Override
+    public boolean hasLostClients(int node) {
+        return nodes.silentMs().applyAsLong(node) >= Math.min(nodeTimeoutMs, CLIENTS_LOST_MS);
+    }
+
+    @Override
     public void deleteLostQueue(long id, Consumer<Boolean> done) {
         QueueView queue = topology.get().view().queue(id);
         if (queue == null) {
@@ -124,7 +132,7 @@ final class QueueLeaderLocator implements QueueClusterView {
             return;
         }
         LOG.warn(
-                "Deleting non-durable queue '{}' in vhost '{}': a message cannot reach its node",
+                "Deleting non-durable queue '{}' in vhost '{}': its node is unreachable",
                 queue.name(),
                 queue.vhost());
         var _ =

@@ -94,6 +94,10 @@ final class RemoteQueueService implements AutoCloseable {
                 || servedSessions.hasPendingWork();
     }
 
+    void releaseIfOwnerIsLost(long queue, int group, Runnable then) {
+        remoteSessions.releaseIfOwnerIsLost(queue, group, then);
+    }
+
     /// Whether the group has a known, reachable leader.
     boolean isLeaderReachable(int group) {
         return remoteSessions.hasReachableLeader(group);

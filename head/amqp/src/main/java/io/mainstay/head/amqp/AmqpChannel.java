@@ -137,8 +137,9 @@ final class AmqpChannel {
             throw error;
         }
         pause();
-        connection.retryAfterCleanup(
-                retries++, () -> resumeWith(id, method, AmqpChannel.this::execute));
+        int attempt = retries++;
+        Runnable retry = () -> resumeWith(id, method, AmqpChannel.this::execute);
+        connection.client().afterLostOwner(() -> connection.retryAfterCleanup(attempt, retry));
     }
 
     private void execute(AmqpMethod method) throws AmqpException {

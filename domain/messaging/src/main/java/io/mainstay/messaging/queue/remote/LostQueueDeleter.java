@@ -22,6 +22,8 @@ final class LostQueueDeleter {
     /// that may be alive gets [longer][QueueClusterView#mayDeleteLostQueue].
     static final long NODE_LOST_TIMEOUT_MS = 3_000;
 
+    private static final long RELEASE_TIMEOUT_MS = 15_000;
+
     private final QueueClusterView cluster;
     private final LongSupplier nowMs;
     private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
@@ -55,18 +57,41 @@ final class LostQueueDeleter {
     boolean delete(Set<Long> queues) {
         List<Long> existing = queues.stream().filter(cluster::hasQueue).toList();
         for (long queue : existing) {
-            if (cluster.mayDeleteLostQueue(queue) && deleting.add(queue)) {
-                cluster.deleteLostQueue(
-                        queue,
-                        isGone -> {
-                            if (!isGone) {
-                                suspend();
-                            }
-                            deleting.remove(queue);
-                        });
+            if (cluster.mayDeleteLostQueue(queue)) {
+                startDeletion(queue);
             }
         }
         return existing.isEmpty();
+    }
+
+    /// Starts to delete an exclusive queue that another connection has asked for, once its owner's node
+    /// is lost. Returns whether the request need not wait any longer.
+    boolean release(long queue, int group, long waitedMs) {
+        int node = GroupKind.ownerNode(group);
+        if (!GroupKind.SCRATCH.has(group)
+                || !cluster.hasQueue(queue)
+                || cluster.isReachable(node)
+                || waitedMs >= RELEASE_TIMEOUT_MS) {
+            return true;
+        }
+        tick();
+        if (isLost(group, waitedMs) && cluster.hasLostClients(node)) {
+            startDeletion(queue);
+        }
+        return false;
+    }
+
+    private void startDeletion(long queue) {
+        if (deleting.add(queue)) {
+            cluster.deleteLostQueue(
+                    queue,
+                    isGone -> {
+                        if (!isGone) {
+                            suspend();
+                        }
+                        deleting.remove(queue);
+                    });
+        }
     }
 
     /// Returns the queues that may miss a message if the proposal is dropped.

@@ -45,6 +45,11 @@ public interface QueueClusterView {
         return true;
     }
 
+    /// Whether a node has been unreachable for so long that it has disconnected its clients.
+    default boolean hasLostClients(int node) {
+        return true;
+    }
+
     /// Deletes a queue whose node is down.
     ///
     /// @param done receives whether the queue is gone, on any thread

@@ -246,6 +246,20 @@ public final class RemoteSessionManager {
         return true;
     }
 
+    /// See [io.mainstay.messaging.api.Messaging#releaseIfOwnerIsLost].
+    public void releaseIfOwnerIsLost(long queue, int group, Runnable then) {
+        release(queue, group, nowMs(), then);
+    }
+
+    private void release(long queue, int group, long sinceMs, Runnable then) {
+        if (lostQueues.release(queue, group, nowMs() - sinceMs)) {
+            then.run();
+        } else {
+            retries.add(() -> release(queue, group, sinceMs, then));
+            requestTick();
+        }
+    }
+
     boolean hasQueue(long queue) {
         return cluster.hasQueue(queue);
     }

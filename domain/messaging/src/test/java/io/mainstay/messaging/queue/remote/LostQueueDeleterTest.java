@@ -65,6 +65,26 @@ class LostQueueDeleterTest implements SessionLink, QueueClusterView {
     }
 
     @Test
+    void requestForAnExclusiveQueueWaitsUntilItsLostNodeReleasesIt() {
+        List<String> resumed = new ArrayList<>();
+        isIsolated = true;
+        manager.releaseIfOwnerIsLost(1, GROUP, () -> resumed.add("lost"));
+        advanceSeconds(5);
+        assertThat(deletions).isEmpty();
+        isIsolated = false;
+        advanceSeconds(4);
+        assertThat(resumed).isEmpty();
+
+        completeDeletion(true);
+        advanceSeconds(1);
+        isReachable = true;
+        manager.releaseIfOwnerIsLost(2, GROUP, () -> resumed.add("alive"));
+
+        assertThat(resumed).containsExactly("lost", "alive");
+        assertThat(queues).containsExactly(2L);
+    }
+
+    @Test
     void messageWaitsForANodeThatMayBeAlive() {
         nodeLostAtMs = 60_000;
         publish();
