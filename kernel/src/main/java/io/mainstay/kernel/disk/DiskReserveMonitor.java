@@ -98,6 +98,10 @@ public final class DiskReserveMonitor {
         return own.low();
     }
 
+    public boolean isLow(int node) {
+        return node == groups.nodeId() ? isLow() : lowPeers.containsKey(node);
+    }
+
     /// Whether the groups that this node's clients most likely publish to reject messages: one that
     /// it hosts, or any if it hosts no data group.
     public boolean blocksPublishers() {

@@ -11,6 +11,7 @@ import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.controller.PlacementConfig;
 import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.disk.DiskReserveMonitor;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -169,7 +170,11 @@ final class DomainStarter {
                                 cluster,
                                 services.get(PlacementMachine.class),
                                 directory,
-                                core.journal().messageWatermarkBytes()),
+                                config.journal(),
+                                node ->
+                                        services.find(DiskReserveMonitor.class)
+                                                .filter(reserve -> reserve.isLow(node))
+                                                .isPresent()),
                         new PlacementConfig(
                                 settings.isOn("cluster.replicas"),
                                 settings.intValue("cluster.min-replication-factor"),

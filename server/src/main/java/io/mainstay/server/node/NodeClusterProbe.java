@@ -8,14 +8,21 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
 import io.mainstay.kernel.placement.ReplicaReport;
+import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.IntPredicate;
+
 /// Describes the cluster to the placement controller, from `meta` and the nodes' reports.
 ///
-/// @param watermarkBytes the free space below which a node rejects messages
+/// @param isLow whether a node has reached its disk reserve
 record NodeClusterProbe(
-        ClusterManager cluster, FeatureGate features, GroupDirectory directory, long watermarkBytes)
+        ClusterManager cluster,
+        FeatureGate features,
+        GroupDirectory directory,
+        NodeConfig.Journal journal,
+        IntPredicate isLow)
         implements ClusterProbe {
 
     @Override
@@ -36,10 +43,14 @@ record NodeClusterProbe(
     @Override
     public long freeBytes(int node) {
         HostReport report = directory.node(node);
-        if (report == null) {
+        if (report == null || isLow.test(node)) {
             return -1;
         }
-        return report.freeBytes() < 0 ? Long.MAX_VALUE : report.freeBytes() - watermarkBytes;
+        long free = report.freeBytes();
+        // The reserve depends on the size of that node's disk, which is at least its free space.
+        return free < 0
+                ? Long.MAX_VALUE
+                : free - journal.watermarkBytes() - journal.reserveBytesOn(free);
     }
 
     @Override
