@@ -110,14 +110,14 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- The version catalog. All versions are defined here and nowhere else. -->
-    <agrona.version>2.6.0</agrona.version>
-    <archunit.version>1.5.0</archunit.version>
+    <agrona.version>2.7.2</agrona.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <druid.version>1.2.28</druid.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <!-- Warnings do not fail the build, and they slow down the compiler. Set this property to an empty value to see them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- Checks for what the code does not use: Android, dependency injection, AutoValue, Flogger, Joda, JUnit 3 and 4,
@@ -140,44 +140,42 @@
       -Xep:FormatStringAnnotation:OFF
     </errorprone.unused>
     <google-java-format.version>1.36.0</google-java-format.version>
-    <grpc.version>1.85.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>3.1.5</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- A transitive dependency of Vert.x, Kafka and stock clients. Mainstay's code does not use it. -->
-    <jackson2.version>2.21.7</jackson2.version>
-    <fabric8.version>7.9.0</fabric8.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <jline.version>4.5.0</jline.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <opentest4j.version>1.3.0</opentest4j.version>
+    <gson.version>2.15.0</gson.version>
     <!-- Pinned, because Mainstay uses an internal Kafka API. Verify each upgrade with the simulation. -->
-    <gson.version>2.14.0</gson.version>
     <kafka.version>4.4.0</kafka.version>
     <yammer-metrics.version>2.2.0</yammer-metrics.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.17.0</micrometer.version>
-    <!-- Newer 4.2 releases lack their native jars on Maven Central. -->
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <qpid-jms.version>2.7.0</qpid-jms.version>
     <protonj2.version>1.5.0</protonj2.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <jgit.version>7.8.0.202609011348-r</jgit.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <nullaway.version>0.14.0</nullaway.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jgit.version>8.0.0.202612020050-r</jgit.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <password4j.version>1.8.4</password4j.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
-    <aws-sdk.version>2.57.13</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <!-- The version that Kafka's group coordinator depends on. -->
-    <re2j.version>1.8</re2j.version>
-    <selenium.version>4.52.0</selenium.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <re2j.version>1.9</re2j.version>
+    <selenium.version>4.55.0</selenium.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <vertx.version>5.2.0</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
     <rocketmq-4.version>4.9.8</rocketmq-4.version>
     <rocketmq-5.version>5.3.3</rocketmq-5.version>
@@ -210,7 +208,7 @@
     <lettuce.version>6.8.2.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>
     <shedlock.version>6.9.2</shedlock.version>
-    <h2.version>2.3.232</h2.version>
+    <h2.version>2.6.260</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb-client.version>3.5.6</mariadb-client.version>
     <!-- In XA mode, Seata loads a class that later versions of the MariaDB driver do not have. -->
@@ -218,10 +216,10 @@
     <dtm-client.version>2.1.5</dtm-client.version>
     <dubbo.version>3.3.5</dubbo.version>
     <seata.version>2.5.0</seata.version>
-    <xz.version>1.12</xz.version>
-    <!-- For Seata's compressors: the versions that Kafka's library depends on. -->
-    <lz4.version>1.11.2</lz4.version>
-    <zstd.version>1.5.7-17</zstd.version>
+    <xz.version>1.13</xz.version>
+    <!-- For Kafka's library and Seata's compressors. -->
+    <lz4.version>1.17.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <!-- The client versions of the two Spring Boot release lines. Mainstay's own tests use another version. -->
     <spring-amqp-client.version>5.27.1</spring-amqp-client.version>
     <spring-amqp-client-older.version>5.22.0</spring-amqp-client-older.version>
@@ -232,21 +230,21 @@
     <curator.version>5.9.0</curator.version>
     <!-- Runtime dependencies of the ZooKeeper server. -->
     <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
-    <snappy.version>1.1.10.5</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <!-- Plugins. -->
     <clean.plugin.version>3.5.0</clean.plugin.version>
-    <compiler.plugin.version>3.15.0</compiler.plugin.version>
-    <dependency.plugin.version>3.9.0</dependency.plugin.version>
-    <enforcer.plugin.version>3.6.2</enforcer.plugin.version>
-    <exec.plugin.version>3.6.4</exec.plugin.version>
-    <commit-id.plugin.version>9.2.0</commit-id.plugin.version>
-    <jar.plugin.version>3.5.0</jar.plugin.version>
+    <compiler.plugin.version>3.16.0</compiler.plugin.version>
+    <dependency.plugin.version>3.11.0</dependency.plugin.version>
+    <enforcer.plugin.version>3.8.0</enforcer.plugin.version>
+    <exec.plugin.version>3.8.1</exec.plugin.version>
+    <commit-id.plugin.version>10.1.1</commit-id.plugin.version>
+    <jar.plugin.version>3.5.1</jar.plugin.version>
     <os.plugin.version>1.7.1</os.plugin.version>
     <protobuf.plugin.version>0.6.1</protobuf.plugin.version>
-    <shade.plugin.version>3.6.0</shade.plugin.version>
-    <resources.plugin.version>3.4.0</resources.plugin.version>
-    <spotless.plugin.version>3.11.0</spotless.plugin.version>
-    <surefire.plugin.version>3.5.5</surefire.plugin.version>
+    <shade.plugin.version>3.6.2</shade.plugin.version>
+    <resources.plugin.version>3.5.0</resources.plugin.version>
+    <spotless.plugin.version>3.12.0</spotless.plugin.version>
+    <surefire.plugin.version>3.7.0</surefire.plugin.version>
     <!-- Number of JVMs that run a module's test classes. Modules whose tests mostly wait set it higher. -->
     <test.forks>1</test.forks>
     <test.timeout>20m</test.timeout>
@@ -426,6 +424,8 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer-metrics.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
@@ -533,6 +533,7 @@
               <configuration>
                 <rules>
                   <requireJavaVersion><version>[25,)</version><message>Building Mainstay requires JDK 25. Use ./mainstay, which finds or installs it.</message></requireJavaVersion>
+                  <requireMavenVersion><version>[3.10,)</version><message>Building Mainstay requires Maven 3.10. Use ./mainstay, which finds or installs it.</message></requireMavenVersion>
                   <bannedDependencies>
                     <excludes>
                       <exclude>org.lz4:lz4-java</exclude>

@@ -15,7 +15,7 @@
     <!-- Eureka's client and Jedis bring several versions of these; each is the newest of them. -->
     <dependencies>
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version></dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>32.0.0-jre</version></dependency>
       <dependency><groupId>com.netflix.archaius</groupId><artifactId>archaius-core</artifactId><version>0.7.6</version></dependency>
       <dependency><groupId>commons-configuration</groupId><artifactId>commons-configuration</artifactId><version>1.10</version></dependency>

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Finds a JDK 25 and Maven, and installs what is missing under .build/tools.
+# Finds a JDK 25 and Maven 3.10, and installs what is missing under .build/tools.
 # Sourced by ./mainstay, which sets `build` and defines `say`.
 
 tools=${build:?}/tools
 jdk_directories="/usr/lib/jvm /usr/java /opt/java"
-maven_version=3.9.11
+maven_version=3.10.3
 
 # These URLs can be overridden to use a mirror. The variables are then unset, because a node rejects
 # MAINSTAY_ variables that are not settings.
@@ -74,23 +74,33 @@ find_jdk_for_packages() {
     use_downloaded_jdk || fail "the installation in $tools is not a JDK 25: install one and set JAVA_HOME"
 }
 
+has_current_maven() {
+    case $(mvn -B --version 2>/dev/null) in
+        *"Apache Maven 3."[1-9][0-9].* | *"Apache Maven "[4-9].*) ;;
+        *) return 1 ;;
+    esac
+}
+
 use_installed_maven() {
     if [ -x "$tools/maven/bin/mvn" ]; then
         export PATH="$tools/maven/bin:$PATH"
     elif [ -f "$tools/conda-maven/installed" ]; then
         export PATH="$tools/conda-maven/bin:$PATH"
+    else
+        return 1
     fi
-    has_command mvn
+    has_current_maven
 }
 
-# Puts `mvn` on the PATH.
+# Puts Maven 3.10 or later on the PATH.
 need_maven() {
-    if has_command mvn || use_installed_maven; then
+    if has_current_maven || use_installed_maven; then
         return
     fi
     # Maven's only dependency is a JDK, which find_jdk provides.
-    install_from_conda Maven conda-maven --no-deps maven=3 || download_maven
-    use_installed_maven || fail "the installation in $tools is not Maven: install it and put mvn on the PATH"
+    rm -rf "$tools/maven"
+    install_from_conda "Maven 3.10" conda-maven --no-deps maven=3.10 || download_maven
+    use_installed_maven || fail "the installation in $tools is not Maven 3.10: install it and put mvn on the PATH"
     say "using $(command -v mvn)"
 }
 
@@ -121,7 +131,7 @@ fetch() {
     elif has_command wget; then
         wget --quiet --tries=3 --timeout=30 -O - "$1"
     else
-        fail "neither curl nor wget was found: install one, or install a JDK 25 and Maven"
+        fail "neither curl nor wget was found: install one, or install a JDK 25 and Maven 3.10"
     fi
 }
 
@@ -174,7 +184,7 @@ download_jdk() {
 }
 
 download_maven() {
-    say "Maven not found: installing $maven_version from $apache_url in $tools/maven"
+    say "Maven 3.10 not found: installing $maven_version from $apache_url in $tools/maven"
     link=$apache_url/maven/maven-3/$maven_version/binaries/apache-maven-$maven_version-bin.tar.gz
     unpack_verified "$link" "$link.sha512" 512 "$tools/maven"
 }

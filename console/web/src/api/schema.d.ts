@@ -331,9 +331,14 @@ export type ClientSessionDetails = ClientSession & {
   watches: string[];
 };
 
-export interface AdminApi {}
+export interface AdminApi {
+  [k: string]: unknown;
+}
 export interface Route {
   uri: string;
+  /**
+   * @default 0
+   */
   order?: number;
   predicates?: Clause[];
   filters?: Clause[];
@@ -349,9 +354,21 @@ export interface Vhost {
   defaultQueueType?: "classic" | "quorum" | "stream";
 }
 export interface Exchange {
+  /**
+   * @default "direct"
+   */
   type?: string;
+  /**
+   * @default true
+   */
   durable?: boolean;
+  /**
+   * @default false
+   */
   autoDelete?: boolean;
+  /**
+   * @default false
+   */
   internal?: boolean;
   arguments?: {
     [k: string]: unknown;
@@ -382,11 +399,19 @@ export interface Move {
   target: string;
   /**
    * Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more.
+   *
+   * @default 10000
    */
   limit?: number;
 }
 export interface NewQueue {
+  /**
+   * @default true
+   */
   durable?: boolean;
+  /**
+   * @default false
+   */
   autoDelete?: boolean;
   arguments?: {
     [k: string]: unknown;
@@ -398,6 +423,9 @@ export interface Limit {
 export interface Binding {
   source: string;
   destination: string;
+  /**
+   * @default false
+   */
   toExchange?: boolean;
   routingKey?: string;
   arguments?: {
@@ -406,11 +434,20 @@ export interface Binding {
 }
 export interface Policy {
   pattern: string;
+  /**
+   * @default "all"
+   */
   applyTo?: string;
+  /**
+   * @default 0
+   */
   priority?: number;
   definition?: {
     [k: string]: unknown;
   };
+  /**
+   * @default false
+   */
   operator?: boolean;
 }
 export interface Permission {
@@ -428,6 +465,9 @@ export interface Message {
   exchange?: string;
   routingKey?: string;
   payload?: string;
+  /**
+   * @default "text"
+   */
   encoding?: "text" | "base64";
   contentType?: string;
   correlationId?: string;
@@ -439,6 +479,9 @@ export interface Message {
   };
   priority?: number;
   ttlMs?: number;
+  /**
+   * @default true
+   */
   persistent?: boolean;
 }
 export interface Registration {
@@ -464,8 +507,14 @@ export interface Registration {
    */
   secureVip?: string;
   zone?: string;
+  /**
+   * @default 100
+   */
   weight?: number;
   status?: Status;
+  /**
+   * @default 86400000
+   */
   leaseDurationMs?: number;
   /**
    * Expected heartbeat interval; at most the lease duration. Default: the maximum allowed.
@@ -505,7 +554,9 @@ export interface Error {
 /**
  * The body of a response that has only a status to report.
  */
-export interface Empty {}
+export interface Empty {
+  [k: string]: never;
+}
 /**
  * The status of one node.
  */

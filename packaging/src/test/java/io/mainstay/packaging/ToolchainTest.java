@@ -58,7 +58,7 @@ class ToolchainTest {
                     "uname");
     private static final String JDK = "/jdk.tar.gz";
     private static final String MAVEN =
-            "/maven/maven-3/3.9.11/binaries/apache-maven-3.9.11-bin.tar.gz";
+            "/maven/maven-3/3.10.3/binaries/apache-maven-3.10.3-bin.tar.gz";
 
     @TempDir Path directory;
 
@@ -97,8 +97,7 @@ class ToolchainTest {
         }
         jdk(directory.resolve("jdk-21"), "21.0.4");
         jdk(directory.resolve("jdk-25"), "25.0.1");
-        executable(
-                directory.resolve("maven/bin/mvn"), "#!/bin/sh\necho \"mvn runs on $JAVA_HOME\"\n");
+        maven(directory.resolve("maven/bin/mvn"), "3.10.3");
         startDownloadServer();
     }
 
@@ -143,7 +142,8 @@ class ToolchainTest {
     @Test
     void missingToolsAreDownloadedOnce() throws Exception {
         String works = "mvn runs on " + tools.resolve("jdk");
-        assertThat(run("test").output()).contains("JDK 25 not found", "Maven not found", works);
+        assertThat(run("test").output())
+                .contains("JDK 25 not found", "Maven 3.10 not found", works);
         assertThat(tools.toFile().list()).containsExactlyInAnyOrder("jdk", "maven");
 
         requests.clear();
@@ -159,6 +159,15 @@ class ToolchainTest {
         assertThat(run("test"))
                 .isEqualTo(new Result(0, "mvn runs on " + directory.resolve("jdk-21") + "\n"));
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void anOlderMavenIsNotUsed() throws Exception {
+        maven(bin.resolve("mvn"), "3.9.11");
+        maven(tools.resolve("maven/bin/mvn"), "3.9.11");
+
+        assertThat(run("test").output()).contains("Maven 3.10 not found", "mvn runs on");
+        assertThat(tools.resolve("maven/bin/mvn")).content().contains("3.10.3");
     }
 
     @Test
@@ -194,7 +203,7 @@ class ToolchainTest {
                 #!/bin/sh
                 case "$*" in
                     *"-c conda-forge openjdk=25") mkdir -p "$5/lib" && cp -R "%1$s/jdk-25" "$5/lib/jvm" ;;
-                    *"-c conda-forge --no-deps maven=3") cp -R "%1$s/maven" "$5" ;;
+                    *"-c conda-forge --no-deps maven=3.10") cp -R "%1$s/maven" "$5" ;;
                     *) exit 1 ;;
                 esac
                 """
@@ -268,6 +277,19 @@ class ToolchainTest {
         served.put(path, Files.readAllBytes(file));
         return HexFormat.of()
                 .formatHex(MessageDigest.getInstance(algorithm).digest(served.get(path)));
+    }
+
+    private static void maven(Path program, String version) throws IOException {
+        executable(
+                program,
+                """
+                #!/bin/sh
+                case "$*" in
+                    *--version) echo "Apache Maven %s" ;;
+                    *) echo "mvn runs on $JAVA_HOME" ;;
+                esac
+                """
+                        .formatted(version));
     }
 
     private static void jdk(Path home, String version) throws IOException {

@@ -35,6 +35,7 @@ final class PageCacheProbe implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     private synchronized MemorySegment map() {
         MemorySegment pages = mapped;
         if (pages == null) {
