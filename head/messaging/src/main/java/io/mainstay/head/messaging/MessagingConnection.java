@@ -220,7 +220,7 @@ public abstract class MessagingConnection extends ChannelInboundHandlerAdapter
     }
 
     /// See [PublishAlarm#reason].
-    final String alarmReason() {
+    String alarmReason() {
         return listed == null ? "" : listener.services().alarm().reason(listed.vhostName());
     }
 

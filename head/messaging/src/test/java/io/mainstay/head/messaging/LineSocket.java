@@ -33,6 +33,7 @@ final class LineSocket extends MessagingSocket {
     final EmbeddedChannel socket = new EmbeddedChannel();
     final CompletableFuture<String> pending = new CompletableFuture<>();
     private final LineDecoder decoder = new LineDecoder();
+    private final PublishAlarm alarm;
 
     private static final class LineDecoder extends ByteToMessageDecoder {
         @Override
@@ -58,6 +59,7 @@ final class LineSocket extends MessagingSocket {
 
     LineSocket(MemoryTree memory, PublishAlarm alarm) {
         super(newListener(memory, alarm));
+        this.alarm = alarm;
         socket.freezeTime();
         addHandlers(socket.pipeline());
     }
@@ -108,6 +110,12 @@ final class LineSocket extends MessagingSocket {
             socket.runScheduledPendingTasks();
         }
         socket.runPendingTasks();
+    }
+
+    /// The default has no alarm before the login.
+    @Override
+    String alarmReason() {
+        return alarm.reason("/");
     }
 
     @Override
