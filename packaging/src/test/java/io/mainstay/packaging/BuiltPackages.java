@@ -1,11 +1,11 @@
 package io.mainstay.packaging;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.mainstay.testkit.tools.TestTools;
 
 import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ final class BuiltPackages {
         return new Image(
                 bundle.resolve("rootfs"),
                 process.at("/user/uid").asLong(),
-                process.get("env").valueStream().map(JsonNode::asText).toList(),
-                process.get("args").valueStream().map(JsonNode::asText).toList());
+                process.get("env").valueStream().map(JsonNode::asString).toList(),
+                process.get("args").valueStream().map(JsonNode::asString).toList());
     }
 }

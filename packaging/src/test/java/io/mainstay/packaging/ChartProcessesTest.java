@@ -2,14 +2,14 @@ package io.mainstay.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.fabric8.openshift.api.model.monitoring.v1.Endpoint;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.mainstay.platform.sim.LongTest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,7 +124,7 @@ class ChartProcessesTest {
                 new ObjectMapper()
                         .readTree(from.run(CURL + ":8700/api/v1/users/admin/tokens/scrape -X PUT"))
                         .get("token")
-                        .asText();
+                        .asString();
         Endpoint endpoint =
                 chart.all(ServiceMonitor.class).getFirst().getSpec().getEndpoints().getFirst();
         from.await(

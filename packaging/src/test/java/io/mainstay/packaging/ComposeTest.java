@@ -2,9 +2,6 @@ package io.mainstay.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.tools.TestTools;
 
@@ -12,6 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class ComposeTest {
             for (Map.Entry<String, JsonNode> service : services.properties()) {
                 healthChecks.put(
                         start(network, image, service.getKey(), service.getValue()),
-                        service.getValue().at("/healthcheck/test/1").asText());
+                        service.getValue().at("/healthcheck/test/1").asString());
             }
             for (Map.Entry<TestMachine, String> check : healthChecks.entrySet()) {
                 check.getKey().await(check.getValue());
@@ -73,16 +73,16 @@ class ComposeTest {
             MachineNetwork network, BuiltPackages.Image image, String name, JsonNode service)
             throws IOException {
         TestMachine container = network.add(image.root(), ".*", name);
-        String[] volume = service.at("/volumes/0").asText().split(":");
+        String[] volume = service.at("/volumes/0").asString().split(":");
         container.mount(network.volume(volume[0], image.user()), volume[1]);
         container.mount(
                 network.volume("tmp-" + name, image.user()),
-                service.at("/tmpfs/0").asText().split(":")[0]);
+                service.at("/tmpfs/0").asString().split(":")[0]);
         List<String> environment = new ArrayList<>(image.environment());
         service.get("environment")
-                .forEachEntry((key, value) -> environment.add(key + "=" + value.asText()));
+                .forEachEntry((key, value) -> environment.add(key + "=" + value.asString()));
         List<String> command = new ArrayList<>(List.of(image.command().getFirst()));
-        service.get("command").forEach(argument -> command.add(argument.asText()));
+        service.get("command").forEach(argument -> command.add(argument.asString()));
         container.startContainer(image.user(), environment, command);
         return container;
     }

@@ -1,12 +1,5 @@
 package io.mainstay.packaging;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.type.LogicalType;
-
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -20,6 +13,16 @@ import io.mainstay.testkit.tools.TestTools;
 
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,19 +47,23 @@ record RenderedChart(String text, List<HasMetadata> resources) {
     private static final ObjectMapper MAPPER = strictMapper();
 
     private static ObjectMapper strictMapper() {
-        ObjectMapper mapper = new ObjectMapper();
-        // The model would otherwise collect unknown fields.
-        mapper.setAnnotationIntrospector(
-                new JacksonAnnotationIntrospector() {
-                    @Override
-                    public Boolean hasAnySetter(Annotated member) {
-                        return false;
-                    }
-                });
-        mapper.coercionConfigFor(LogicalType.Textual)
-                .setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
-                .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail);
-        return mapper;
+        return JsonMapper.builder()
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                // The model would otherwise collect unknown fields.
+                .annotationIntrospector(
+                        new JacksonAnnotationIntrospector() {
+                            @Override
+                            public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
+                                return false;
+                            }
+                        })
+                .withCoercionConfig(
+                        LogicalType.Textual,
+                        text ->
+                                text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                        .setCoercion(
+                                                CoercionInputShape.Boolean, CoercionAction.Fail))
+                .build();
     }
 
     static RenderedChart of(String release, String... options) throws IOException {
