@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /// Imports from a real Consul.
@@ -48,6 +52,32 @@ class ConsulImportTest {
             assertThat(target.passing("checked")).isEmpty();
             target.put("agent/service/deregister/static", "");
             assertThat(target.passing("static")).isEmpty();
+        }
+    }
+
+    @Test
+    @LongTest
+    void guideCopiesTheKeysBack(@TempDir Path directory) throws Exception {
+        String consul = TestTools.require("consul");
+        try (ConsulServer peer = new ConsulServer(directory);
+                TestNode node = EmbeddedNode.start(directory, ConsulClient.ENABLED)) {
+            ConsulClient source = new ConsulClient(node);
+            ConsulClient target = peer.client();
+            fill(source);
+
+            String keys =
+                    ConsulTool.start(directory, source.port(), consul, "kv", "export")
+                            .awaitSuccess();
+            Files.writeString(directory.resolve("keys.json"), keys);
+            ConsulTool.start(directory, target.port(), consul, "kv", "import", "@keys.json")
+                    .awaitSuccess();
+
+            for (String field : List.of("/Key", "/Value", "/Flags")) {
+                assertThat(target.get("kv/?recurse").each(field))
+                        .hasSize(74)
+                        .isEqualTo(source.get("kv/?recurse").each(field));
+            }
+            assertThat(target.acquire("lock", target.session("{}"))).isTrue();
         }
     }
 

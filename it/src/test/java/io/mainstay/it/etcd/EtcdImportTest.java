@@ -12,14 +12,17 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.platform.sim.TestScale;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.EtcdServer;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -78,6 +81,48 @@ class EtcdImportTest {
                     .doesNotHaveDuplicates()
                     .hasSize(TestScale.of(1_100, 21_000, 21_000));
             assertVerbs(node, target);
+        }
+    }
+
+    @Test
+    @LongTest
+    void guideCopiesTheKeysBack() throws Exception {
+        try (EtcdServer etcd = new EtcdServer(directory.resolve("etcd"));
+                TestNode node = EmbeddedNode.start(directory, EtcdJsonClient.ENABLED)) {
+            EtcdJsonClient source = EtcdJsonClient.of(node);
+            EtcdJsonClient target = EtcdJsonClient.at(etcd.url());
+            for (int i = 0; i < 2_500; i++) {
+                source.put("n/" + i, "订单 " + i);
+            }
+            source.ok("kv/put", "{'key':'AP8=','value':'/wA='}");
+            source.put("large", "x".repeat(1_000_000));
+            source.ok("lease/grant", "{'ID':255,'TTL':3600}");
+            source.ok("kv/put", "{'key':</db/leader>,'lease':255}");
+            String url = "127.0.0.1:" + node.port("etcd");
+            assertThat(EtcdPrograms.etcdctl(url, "lease list")).contains("00000000000000ff");
+            EtcdPrograms.etcdctl(url, "lease revoke ff");
+
+            Process mirror =
+                    new ProcessBuilder(
+                                    TestTools.require("etcdctl"),
+                                    "--endpoints=" + url,
+                                    "make-mirror",
+                                    etcd.url())
+                            .redirectErrorStream(true)
+                            .redirectOutput(directory.resolve("mirror.log").toFile())
+                            .start();
+            try {
+                Conditions.await(
+                        "all keys",
+                        Duration.ofMinutes(2),
+                        () -> target.ok("kv/range", ALL).path("count").asInt(0) == 2_502);
+            } finally {
+                mirror.destroyForcibly();
+            }
+            for (String field : List.of("key", "value")) {
+                assertThat(target.ok("kv/range", ALL).findValues(field))
+                        .isEqualTo(source.ok("kv/range", ALL).findValues(field));
+            }
         }
     }
 

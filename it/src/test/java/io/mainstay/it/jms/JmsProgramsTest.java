@@ -41,6 +41,8 @@ class JmsProgramsTest extends JmsTestBase {
     private static final String OLD_CLIENT =
             ExamplePaths.activeMqSpring().resolve("old-client") + "/*";
 
+    private static final String MOVE = "../examples/from-activemq/MoveMessages.java";
+
     @AutoClose private static NodeProcess node;
     @TempDir private Path directory;
 
@@ -116,9 +118,33 @@ class JmsProgramsTest extends JmsTestBase {
     }
 
     @Test
+    void guideMovesAQueueBack() throws Exception {
+        Session source = session();
+        Queue queue = source.createQueue(name);
+        Message original = source.createTextMessage("first");
+        original.setIntProperty("amount", 7);
+        source.createProducer(queue).send(original, DeliveryMode.PERSISTENT, 4, 3_600_000);
+        send(source, queue, numbers(200));
+
+        try (var activeMq = new EmbeddedActiveMq(directory)) {
+            assertThat(run(CURRENT_CLIENT, MOVE, url(), activeMq.url(), "queue", name))
+                    .contains("Moved 201 messages");
+
+            try (Connection back = connect(new ActiveMQConnectionFactory(activeMq.url()), null)) {
+                MessageConsumer consumer = session(back).createConsumer(queue);
+                Message moved = expect(consumer, "first");
+                assertThat(moved.getJMSMessageID()).isEqualTo(original.getJMSMessageID());
+                assertThat(moved.getJMSExpiration()).isEqualTo(original.getJMSExpiration());
+                assertThat(moved.getObjectProperty("amount")).isEqualTo(7);
+                expect(consumer, numbers(200));
+            }
+        }
+        assertThat(browse(source.createBrowser(queue))).isEmpty();
+    }
+
+    @Test
     void guideMovesAQueueAndADurableSubscription() throws Exception {
-        String program =
-                System.getProperty("mainstay.root") + "/examples/from-activemq/MoveMessages.java";
+
         Session target = session();
         Queue queue = target.createQueue(name);
         Topic topic = target.createTopic(name);
@@ -134,14 +160,14 @@ class JmsProgramsTest extends JmsTestBase {
                 send(source, topic, "a", "b", "c");
                 source.commit();
             }
-            assertThat(run(OLD_CLIENT, program, activeMq.url(), url(), "queue", name))
+            assertThat(run(OLD_CLIENT, MOVE, activeMq.url(), url(), "queue", name))
                     .contains("Moved 201 messages");
-            assertThat(run(OLD_CLIENT, program, activeMq.url(), url(), "queue", name))
+            assertThat(run(OLD_CLIENT, MOVE, activeMq.url(), url(), "queue", name))
                     .contains("Moved 1 messages");
             assertThat(
                             run(
                                     CURRENT_CLIENT,
-                                    program,
+                                    MOVE,
                                     activeMq.url(),
                                     url(),
                                     "subscription",

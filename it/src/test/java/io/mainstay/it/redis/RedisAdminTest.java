@@ -7,9 +7,12 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.it.ProgramOutput;
+import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.ValkeyServer;
+import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -116,6 +119,30 @@ class RedisAdminTest {
 
     private static List<Object> items(String line) {
         return List.copyOf(CliJson.list(CliJson.parse(cli(line + " -o json")), "items"));
+    }
+
+    @Test
+    @LongTest
+    void guideCopiesAllTypesBack() throws Exception {
+        TestTools.require("python:redis");
+        assertThat(eval(target, FILL)).isEqualTo(":1");
+        target.call("SELECT 5", "SET other 5", "SELECT 0");
+        target.call(
+                "FUNCTION LOAD REPLACE \"#!lua name=shop\\nredis.register_function('seven', function() return 7 end)\"");
+        String[] copy = {
+            TestTools.require("python3"),
+            "../examples/from-redis/copy_keys.py",
+            "redis://127.0.0.1:" + node.redisPort(),
+            "redis://127.0.0.1:" + valkey.port()
+        };
+
+        assertThat(ProgramOutput.of(home, Map.of(), copy)).isEqualTo("Copied 661 keys");
+
+        assertThat(eval(source, DUMP)).isEqualTo(eval(target, DUMP));
+        assertThat(source.call("SELECT 5", "GET other", "FCALL seven 0")).isEqualTo("+OK | 5 | :7");
+        assertThat(ProgramOutput.of(home, Map.of(), copy)).contains("not empty");
+        source.call("FUNCTION FLUSH");
+        target.call("FUNCTION FLUSH");
     }
 
     @Test

@@ -189,6 +189,40 @@ class FromRocketMqGuideTest {
     }
 
     @Test
+    void applicationsMoveBackToANewCluster() throws Exception {
+        mqadmin.run("deleteTopic -c DefaultCluster -t orders");
+        node = EmbeddedNode.start(directory.resolve("node"), "rocketmq-broker.port=" + brokerPort);
+        try (var before = new OrderApplications(node.rocketMqAddress())) {
+            List<String> billed = before.consume("billing", "orders", "*");
+            send(before);
+            eventually(() -> assertThat(billed).containsAll(acknowledged));
+        }
+        acknowledged.clear();
+        try (var before = new OrderApplications(node.rocketMqAddress())) {
+            IntStream.range(0, 20).forEach(_ -> send(before));
+        }
+
+        step("accept-sends");
+        eventually(() -> assertThat(mqadmin.run("topicRoute -t orders")).contains("\"mainstay\""));
+        try (var apps = new OrderApplications(old.nameServerAddress());
+                var timer = Executors.newSingleThreadScheduledExecutor()) {
+            List<String> billed = apps.consume("billing", "orders", "*");
+            Future<?> traffic =
+                    timer.scheduleWithFixedDelay(() -> send(apps), 0, 50, TimeUnit.MILLISECONDS);
+            step("-p 4");
+            eventually(() -> assertThat(step("consumerProgress")).contains("broker-a"));
+            assertThat(brokers).containsOnly("mainstay");
+
+            mqadmin.run("updateTopic -c DefaultCluster -t orders -p 6");
+            awaitSendsTo(traffic, "broker-a", "mainstay");
+            step("name-servers");
+            awaitSendsTo(traffic, "broker-a");
+            timer.close();
+            eventually(() -> assertThat(billed).containsAll(acknowledged));
+        }
+    }
+
+    @Test
     void anotherNodeTakesOverTheRegistration() throws Exception {
         try (var cluster =
                         TestCluster.embedded(

@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.it.ProgramOutput;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
@@ -43,6 +45,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -198,6 +201,52 @@ class ZnodeImportTest {
                     | KeeperException.NotEmptyException expected) {
                 // Failed requests are logged, too.
             }
+        }
+    }
+
+    @Test
+    void guideCopiesTheTreeBack(@TempDir Path directory) throws Exception {
+        try (TestNode left = EmbeddedNode.start(directory.resolve("node"));
+                Source empty = new Source(directory.resolve("empty"));
+                ZooKeeper from = owner(left.zooKeeperPort());
+                ZooKeeper to = owner(empty.factory.getLocalPort())) {
+            create(from, "/app", CreateMode.PERSISTENT);
+            churn(from, "/app", new Random(3), 300);
+            create(from, "/app/queue", CreateMode.PERSISTENT);
+            for (int i = 0; i < 3; i++) {
+                from.multi(Collections.nCopies(1_000, Op.setData("/app/queue", DATA, -1)));
+                from.delete(create(from, "/app/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            }
+            create(from, "/app/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL);
+            from.setACL("/app/queue", readableByAll(), -1);
+            create(from, "/lock", CreateMode.EPHEMERAL);
+            String[] copy = {
+                JavaProcess.sameJava().toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                "../examples/from-zookeeper/CopyTree.java",
+                "127.0.0.1:" + left.zooKeeperPort(),
+                empty.address()
+            };
+
+            assertThat(ProgramOutput.of(directory, Map.of(), copy)).contains("is masked");
+            assertThat(ProgramOutput.of(directory, Map.of(), copy)).contains("not empty");
+            ZKUtil.deleteRecursive(to, "/app");
+            assertThat(ProgramOutput.of(directory, Map.of("SOURCE_AUTH", OWNER), copy))
+                    .contains("Copied " + dump(from, "/app").size() + " znodes");
+
+            for (String path : ZKUtil.listSubTreeBFS(from, "/app")) {
+                Stat original = new Stat();
+                Stat copied = new Stat();
+                assertThat(to.getData(path, false, copied))
+                        .isEqualTo(from.getData(path, false, original));
+                assertThat(to.getACL(path, null)).isEqualTo(from.getACL(path, null));
+                assertThat(copied.getVersion()).isEqualTo(original.getVersion());
+                assertThat(copied.getCversion()).isEqualTo(original.getCversion());
+            }
+            assertThat(create(to, "/app/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL))
+                    .isEqualTo("/app/queue/n-0000000004");
+            assertThat(to.exists("/lock", false)).isNull();
         }
     }
 

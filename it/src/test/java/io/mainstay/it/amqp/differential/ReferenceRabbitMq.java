@@ -97,7 +97,8 @@ public final class ReferenceRabbitMq implements AutoCloseable {
         StringJoiner enabled =
                 new StringJoiner(",", "[", "].")
                         .add("rabbitmq_consistent_hash_exchange")
-                        .add("rabbitmq_management");
+                        .add("rabbitmq_management")
+                        .add("rabbitmq_shovel");
         for (Plugin plugin : extraPlugins) {
             pluginPorts.put(plugin, ReservedPorts.reserve());
             settings.add(plugin.portSetting + pluginPorts.get(plugin));
