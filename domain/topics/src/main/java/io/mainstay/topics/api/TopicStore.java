@@ -43,6 +43,10 @@ public interface TopicStore {
     /// @param head the id of the listener, for example `kafka`
     SortedMap<Integer, String> remoteEndpoints(String head);
 
+    /// Returns the defaults that a caller applies to the changes of Kafka topics. RocketMQ topics and
+    /// streams do not get them.
+    TopicDefaults defaults();
+
     /// Creates, alters or deletes a topic. Completes when this node has applied the change.
     CompletableFuture<Result<TopicView>> change(TopicChange change);
 

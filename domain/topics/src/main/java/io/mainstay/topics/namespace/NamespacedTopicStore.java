@@ -11,6 +11,7 @@ import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
@@ -47,6 +48,11 @@ public final class NamespacedTopicStore implements TopicStore {
         this.cluster = cluster;
         this.limits = limits;
         this.quota = new TopicQuota(namespace, limits, () -> cluster.topics().in(namespace));
+    }
+
+    @Override
+    public TopicDefaults defaults() {
+        return cluster.defaults();
     }
 
     @Override

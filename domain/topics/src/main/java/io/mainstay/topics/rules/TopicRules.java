@@ -9,13 +9,16 @@ import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
 import io.mainstay.topics.api.TopicChange.Delete;
 import io.mainstay.topics.api.TopicChange.Grow;
+import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Validates topic changes before they are proposed.
@@ -46,6 +49,17 @@ public final class TopicRules {
             case Configure(String _, var settings) ->
                     validateSettings(settings, current == null ? Map.of() : current.settings());
         };
+    }
+
+    /// Returns why the entries of [TopicDefaults#SETTING] are invalid; empty if they are valid.
+    public static Optional<String> validateDefaults(List<String> entries) {
+        try {
+            return Optional.ofNullable(
+                            validateSettings(TopicDefaults.parse(entries).settings(), Map.of()))
+                    .map(Result.Rejected::message);
+        } catch (IllegalArgumentException malformed) {
+            return Optional.of(String.valueOf(malformed.getMessage()));
+        }
     }
 
     /// Returns the change with its values in canonical spelling. It must have passed [#validate].

@@ -27,6 +27,7 @@ import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -78,6 +79,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                     HeapLimit.CODEC_THREADS.intValue());
 
     private final Platform platform;
+    private final TopicDefaults defaults;
     private final int node;
     private final TopicsMachine topics;
     private final WorkerPool codecs;
@@ -113,6 +115,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
     TopicStoreService(
             Platform platform,
+            TopicDefaults defaults,
             Discards discards,
             ServiceRuntime runtime,
             RaftGroups hosted,
@@ -127,6 +130,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.replicas = replicas;
         this.remoteEndpoints = remoteEndpoints;
         this.platform = platform;
+        this.defaults = defaults;
         this.node = hosted.nodeId();
         this.topics = topics;
         this.meta = hosted.meta();
@@ -254,6 +258,11 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private void onPartitionChanged(long partition) {
         reconciler.onPartitionChanged(partition);
         watches.notifyChanged(partition);
+    }
+
+    @Override
+    public TopicDefaults defaults() {
+        return defaults;
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.disk.DiskQuotaMonitor;
@@ -40,6 +42,7 @@ import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
+import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.command.ProducerTransactionCommand;
@@ -49,6 +52,7 @@ import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.namespace.NamespacedTopicStore;
 import io.mainstay.topics.namespace.TopicNamespaces;
+import io.mainstay.topics.rules.TopicRules;
 import io.mainstay.topics.state.AclsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.QuotasMachine;
@@ -108,7 +112,16 @@ public final class TopicsDomain implements Domain {
         return new DomainFactory() {
             @Override
             public List<Setting> settings() {
-                return List.of(ProducerExpiration.SETTING);
+                return List.of(ProducerExpiration.SETTING, TopicDefaults.SETTING);
+            }
+
+            @Override
+            public List<SettingViolation> check(SettingValues values) {
+                String key = TopicDefaults.SETTING.key();
+                return TopicRules.validateDefaults(values.list(key))
+                        .map(reason -> new SettingViolation(key, key + ": " + reason))
+                        .stream()
+                        .toList();
             }
 
             @Override
@@ -168,6 +181,7 @@ public final class TopicsDomain implements Domain {
         TopicStoreService topicStore =
                 new TopicStoreService(
                         context.platform(),
+                        TopicDefaults.parse(context.settings().list(TopicDefaults.SETTING.key())),
                         context.services().get(Discards.class),
                         runtime,
                         hosted,

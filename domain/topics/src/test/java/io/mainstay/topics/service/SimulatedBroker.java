@@ -23,6 +23,7 @@ import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
@@ -96,6 +97,7 @@ final class SimulatedBroker {
         topicStore =
                 new TopicStoreService(
                         platform,
+                        TopicDefaults.NONE,
                         new Discards(platform.clock()),
                         runtime,
                         host.groups(),

@@ -113,7 +113,12 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses broker
         int defaultFactor = Math.min(logs.replication().effectiveFactor(0), nodes);
         List<Entry> all = new ArrayList<>(FIXED);
         TOPIC_DEFAULTS.forEach(
-                one -> all.add(new Entry(one.key(), one.type(), one.setting().defaultValue())));
+                one ->
+                        all.add(
+                                new Entry(
+                                        one.key(),
+                                        one.type(),
+                                        logs.defaults().valueOf(one.setting()))));
         all.add(
                 new Entry(
                         "auto.create.topics.enable",

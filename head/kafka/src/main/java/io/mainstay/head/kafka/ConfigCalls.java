@@ -254,7 +254,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                             Errors.INVALID_REQUEST,
                             "Only topic and group configs can be altered; change node settings in the node's configuration"));
         }
-        TopicChange change = new TopicChange.Configure(name, changes);
+        TopicChange change = logs.defaults().applyTo(new TopicChange.Configure(name, changes));
         return (validateOnly ? logs.dryRun(change) : logs.change(change))
                 .thenApply(
                         outcome ->

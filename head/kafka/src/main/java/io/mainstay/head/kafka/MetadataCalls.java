@@ -129,7 +129,12 @@ record MetadataCalls(
         CompletableFuture<?> created =
                 internal == null
                         ? logs.change(
-                                new TopicChange.Create(name, config.defaultPartitions(), Map.of()))
+                                logs.defaults()
+                                        .applyTo(
+                                                new TopicChange.Create(
+                                                        name,
+                                                        config.defaultPartitions(),
+                                                        Map.of())))
                         : internal.get();
         return created.thenApply(
                 outcome -> {

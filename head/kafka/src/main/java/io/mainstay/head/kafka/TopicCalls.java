@@ -104,7 +104,9 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         }
         int partitions =
                 topic.assignments().isEmpty() ? partitions(topic) : partitionsFromAssignment(topic);
-        return new TopicChange.Create(name, partitions, settings, requestedFactor(topic));
+        return logs.defaults()
+                .applyTo(
+                        new TopicChange.Create(name, partitions, settings, requestedFactor(topic)));
     }
 
     /// Returns 0 for the default.

@@ -359,7 +359,7 @@ final class TopicAdminCalls {
                 request.onLoop(outcome -> request.respondTo(outcome, _ -> onSuccess.run()));
         namespace
                 .store()
-                .change(change)
+                .change(namespace.store().defaults().applyTo(change))
                 .thenAccept(
                         outcome -> {
                             AdminAuditLog.log(
