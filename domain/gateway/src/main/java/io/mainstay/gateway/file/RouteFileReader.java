@@ -121,6 +121,12 @@ public final class RouteFileReader {
                                 || root.child("zuul.ignored-services").exists());
         routes.addAll(new ZuulRouteBinder(root, servers, diagnostics).bind(settings, discovers));
         routes.replaceAll(servers::apply);
+        NacosGroupBinder group = new NacosGroupBinder(root, diagnostics);
+        routes.replaceAll(group::apply);
+        if (Boolean.parseBoolean(settings.get(SpringSettingsBinder.LOCATOR))
+                || Boolean.parseBoolean(settings.get(ServiceLocator.ZUUL_ENABLED))) {
+            group.rejectWithLocator();
+        }
         if (Boolean.parseBoolean(settings.get(SpringSettingsBinder.LOCATOR))) {
             servers.rejectWithLocator();
         }

@@ -1,6 +1,7 @@
 package io.mainstay.gateway.file;
 
 import io.mainstay.gateway.filter.FilterFactory;
+import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 
@@ -218,7 +219,7 @@ final class SpringRouteBinder {
     /// Drops `user:password@`, which Spring Cloud Gateway does not send either.
     static String withoutUserInfo(String uri, int line, FileDiagnostics diagnostics) {
         Matcher matcher = USER_INFO.matcher(uri);
-        if (!matcher.find()) {
+        if (!matcher.find() || TargetUrl.hasGroup(uri)) {
             return uri;
         }
         diagnostics.note(

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// A URL that a request can be sent to.
 ///
@@ -18,6 +19,9 @@ import java.util.Locale;
 ///     have chosen them
 public record TargetUrl(
         String scheme, String host, int port, String path, boolean operatorDefined) {
+
+    private static final Pattern GROUPED =
+            Pattern.compile("(?i)lb:(\\w+:)?//[\\w.:-]+@@[^@/?]+([/?].*)?");
 
     public static TargetUrl of(String text, boolean operatorDefined) throws BadClauseException {
         String rest = text.strip();
@@ -44,6 +48,11 @@ public record TargetUrl(
         } catch (URISyntaxException malformed) {
             throw invalid(text);
         }
+    }
+
+    /// Returns whether a URL names a service in a Nacos group, as `lb://GROUP@@service`.
+    public static boolean hasGroup(String text) {
+        return GROUPED.matcher(text).matches();
     }
 
     private static BadClauseException invalid(String text) {
@@ -76,11 +85,13 @@ public record TargetUrl(
             String scheme, URI uri, String text, boolean operatorDefined)
             throws BadClauseException {
         String authority = uri.getRawAuthority();
-        if (authority == null || authority.isEmpty() || authority.indexOf('@') >= 0) {
+        if (authority == null
+                || authority.isEmpty()
+                || (authority.indexOf('@') >= 0 && !hasGroup(text))) {
             throw invalid(text);
         }
         int colon = authority.lastIndexOf(':');
-        boolean port = colon > authority.lastIndexOf(']');
+        boolean port = colon > Math.max(authority.lastIndexOf(']'), authority.lastIndexOf('@'));
         String host = port ? authority.substring(0, colon) : authority;
         int number = -1;
         if (port) {
