@@ -1,6 +1,7 @@
 package io.mainstay.it.migrate;
 
 import io.mainstay.cli.CliErrorHandlers;
+import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.server.command.MigrateCommand;
 import io.mainstay.server.migrate.plan.MigrationPlan;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A copy of the small system in `migrate-shop`, which a test may change.
@@ -61,6 +63,31 @@ record ShopProject(Path root) {
             throw new AssertionError(result);
         }
         return PlanFile.read(planFile());
+    }
+
+    /// Returns the lines of one section of the report.
+    String section(String name, String... options) {
+        return CliJson.list(
+                        CliJson.parse(
+                                migrate(concat(options, "-o", "json", "--allow-weak-passwords"))
+                                        .out()),
+                        name)
+                .toString();
+    }
+
+    /// Adds a Maven module with an `application.yml`.
+    void module(String name, String yaml, String... dependencies) throws IOException {
+        write(name + "/src/main/resources/application.yml", yaml);
+        write(name + "/src/main/java/Main.java", "class Main {}");
+        write(
+                name + "/pom.xml",
+                Stream.of(dependencies)
+                        .map("<dependency><artifactId>%s</artifactId></dependency>"::formatted)
+                        .collect(
+                                Collectors.joining(
+                                        "",
+                                        "<project><dependencies>",
+                                        "</dependencies></project>")));
     }
 
     CliRunner.Result tryPlan(String... options) {

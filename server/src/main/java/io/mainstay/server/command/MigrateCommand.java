@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// `mainstay migrate`
@@ -95,6 +97,35 @@ public final class MigrateCommand extends AdminCommand {
     private List<Path> excluded = new ArrayList<>();
 
     @Option(
+            names = "--service",
+            paramLabel = "NAME=ROLE",
+            description =
+                    "What a Compose service runs: the directory of a module, or a kind of server such as kafka; may be repeated.")
+    private Map<String, String> serviceRoles = new TreeMap<>();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Server that stays, as a Compose service, HOST or HOST:PORT; may be repeated.")
+    private Set<String> kept = new TreeSet<>();
+
+    @Option(
+            names = "--login",
+            paramLabel = "KIND=USER:PASSWORD",
+            description =
+                    "User of a server whose password is encrypted or not in the project; may be repeated.")
+    private List<String> logins = new ArrayList<>();
+
+    @Option(
+            names = "--accept",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Accepts a difference that an open question names; may be repeated.")
+    private Set<String> accepted = new TreeSet<>();
+
+    @Option(
             names = "--allow-weak-passwords",
             description =
                     "Keeps short and well-known passwords. 'mainstay doctor' names their users.")
@@ -150,6 +181,10 @@ public final class MigrateCommand extends AdminCommand {
                                 composeFiles,
                                 documentSources,
                                 excluded,
+                                serviceRoles,
+                                kept,
+                                logins,
+                                accepted,
                                 allowWeakPasswords));
         print(migration.report().toString().stripTrailing() + "\n");
         List<String> questions = migration.report().lines(Section.QUESTIONS);

@@ -45,6 +45,7 @@ final class MigrationOutput {
             next.append("Wrote " + directory + ". Start a node with the plan:\n  ")
                     .append(migration.plan().needsAdmin() ? "MAINSTAY_NEW_PASSWORD=... " : "")
                     .append("mainstay start --plan " + quote(plan));
+            migration.hostPorts().forEach((key, port) -> next.append(" -X " + key + "=" + port));
             if (migration.override() instanceof ComposeOverride override) {
                 Path file =
                         Files.writeString(

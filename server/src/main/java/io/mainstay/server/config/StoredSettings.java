@@ -32,7 +32,7 @@ public final class StoredSettings {
                             "amqp\\.(message-max-bytes|channel-max|consumer-timeout-ms)",
                             "rocketmq\\.(create-topics|delay-levels|max-pull-messages)",
                             "rocketmq\\.transaction-(timeout-ms|check-interval-ms|max-checks)",
-                            "kafka\\.(create-topics|partitions|transaction-max-timeout-ms|request-max-bytes)",
+                            "kafka\\.(create-topics|partitions|topic-defaults|transaction-max-timeout-ms|request-max-bytes)",
                             "zookeeper\\.max-connections-per-address",
                             "coordination\\.(min|max)-session-ms"));
 

@@ -5,6 +5,7 @@ import io.mainstay.configuration.properties.YamlTree.Node;
 import io.mainstay.configuration.properties.YamlTree.Scalar;
 import io.mainstay.configuration.properties.YamlTree.Sequence;
 
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -94,7 +95,7 @@ public final class YamlFlattener {
     }
 
     /// Returns the first document as nested maps, lists and strings, for keys that may contain dots.
-    /// A null is an empty string, and tags are ignored.
+    /// The value of a key may be `null`; any other null is an empty string. Tags are ignored.
     ///
     /// @param onValue transforms each scalar value
     public static Object readTree(String text, PropertyLimits limits, UnaryOperator<String> onValue)
@@ -127,9 +128,13 @@ public final class YamlFlattener {
                 yield list;
             }
             case Mapping mapping -> {
-                Map<String, Object> map = new LinkedHashMap<>();
+                Map<String, @Nullable Object> map = new LinkedHashMap<>();
                 for (Map.Entry<String, Node> member : members(mapping, 0).entrySet()) {
-                    map.put(member.getKey(), toTree(member.getValue(), onValue));
+                    boolean isNull =
+                            member.getValue() instanceof Scalar scalar
+                                    && scalar.isPlain()
+                                    && value(scalar).equals("");
+                    map.put(member.getKey(), isNull ? null : toTree(member.getValue(), onValue));
                 }
                 yield map;
             }

@@ -3,13 +3,17 @@ package io.mainstay.gateway.file;
 import io.mainstay.configuration.properties.ProfileExpression;
 import io.mainstay.configuration.properties.PropertyEntry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Selects the documents of a file that are active, as Spring Boot does.
 ///
@@ -27,6 +31,15 @@ final class ProfileSelector {
             List<List<PropertyEntry>> documents,
             Map<String, String> variables,
             FileDiagnostics diagnostics) {
+        return select(documents, variables, null, diagnostics);
+    }
+
+    /// @param profiles the active profiles; `null` to take them from the variables and documents
+    static Selection select(
+            List<List<PropertyEntry>> documents,
+            Map<String, String> variables,
+            @Nullable List<String> profiles,
+            FileDiagnostics diagnostics) {
         PlaceholderResolver variablesOnly = new PlaceholderResolver(variables, List.of());
         List<PropertyNode> roots = new ArrayList<>();
         List<List<PropertyEntry>> common = new ArrayList<>();
@@ -42,7 +55,20 @@ final class ProfileSelector {
                 common.size() == documents.size() ? new FileDiagnostics() : diagnostics;
         PlaceholderResolver placeholders = new PlaceholderResolver(variables, common);
         PropertyNode base = PropertyNode.root(common, placeholders, profileDiagnostics);
-        Set<String> active = active(base.child("spring.profiles"), placeholders);
+        Set<String> active =
+                profiles != null
+                        ? new LinkedHashSet<>(profiles)
+                        : active(
+                                base.child("spring.profiles"),
+                                common.stream()
+                                        .map(
+                                                each ->
+                                                        PropertyNode.root(
+                                                                List.of(each),
+                                                                placeholders,
+                                                                profileDiagnostics))
+                                        .toList(),
+                                placeholders);
         String cloud = placeholders.variable("spring.main.cloud-platform");
         String platform = cloud != null ? cloud : base.child("spring.main.cloud-platform").text("");
         List<List<PropertyEntry>> selected = new ArrayList<>();
@@ -66,24 +92,46 @@ final class ProfileSelector {
                 : root.child("spring.config.activate.on-profile");
     }
 
-    private static Set<String> active(PropertyNode profiles, PlaceholderResolver placeholders) {
-        String given = placeholders.variable("spring.profiles.active");
-        Deque<String> pending = new ArrayDeque<>(profiles.child("include").texts());
-        pending.addAll(
-                given == null ? profiles.child("active").texts() : List.of(given.split(",", -1)));
-        pending.removeIf(String::isBlank);
+    /// Unlike other lists, `include` adds up over all sources, from the highest precedence down.
+    private static Set<String> active(
+            PropertyNode profiles, List<PropertyNode> common, PlaceholderResolver placeholders) {
+        Deque<String> pending = new ArrayDeque<>(given("include", placeholders).orElse(List.of()));
+        common.reversed()
+                .forEach(root -> pending.addAll(root.child("spring.profiles.include").texts()));
+        pending.addAll(given("active", placeholders).orElseGet(profiles.child("active")::texts));
         if (pending.isEmpty()) {
             PropertyNode defaults = profiles.child("default");
-            pending.addAll(defaults.exists() ? defaults.texts() : List.of("default"));
+            pending.addAll(
+                    given("default", placeholders)
+                            .orElseGet(
+                                    () ->
+                                            defaults.exists()
+                                                    ? defaults.texts()
+                                                    : List.of("default")));
         }
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
-            String profile = pending.removeFirst().strip();
+            String profile = pending.removeFirst();
             if (active.add(profile)) {
-                pending.addAll(profiles.child("group").child(profile).texts());
+                // The members of a group come right after its profile.
+                given("group." + profile, placeholders)
+                        .orElseGet(profiles.child("group").child(profile)::texts)
+                        .reversed()
+                        .forEach(pending::addFirst);
             }
         }
         return active;
+    }
+
+    /// Returns the profiles in the variable for a key below `spring.profiles`.
+    private static Optional<List<String>> given(String key, PlaceholderResolver placeholders) {
+        return Optional.ofNullable(placeholders.variable("spring.profiles." + key))
+                .map(
+                        names ->
+                                Stream.of(names.split(",", -1))
+                                        .map(String::strip)
+                                        .filter(name -> !name.isEmpty())
+                                        .toList());
     }
 
     private static boolean isActive(

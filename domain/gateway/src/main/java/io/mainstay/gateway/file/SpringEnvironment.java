@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Looks up any property of a Spring application by the rules of route files: profiles, relaxed
 /// names, placeholders and environment variables. Not thread-safe.
@@ -17,16 +18,32 @@ public final class SpringEnvironment {
     private final ProfileSelector.Selection active;
     private final PlaceholderResolver placeholders;
     private final PropertyNode root;
+
+    /// The variables by their letters and digits. One with a property's name, which is an argument or a
+    /// system property, replaces one of the environment.
     private final Map<String, String> relaxedVariables = new HashMap<>();
 
     /// @param documents later ones override earlier ones
-    /// @param variables override the documents; `spring.profiles.active` selects profiles
-    public SpringEnvironment(List<List<PropertyEntry>> documents, Map<String, String> variables) {
+    /// @param variables override the documents
+    /// @param profiles the active profiles; `null` to take them from the variables and documents
+    public SpringEnvironment(
+            List<List<PropertyEntry>> documents,
+            Map<String, String> variables,
+            @Nullable List<String> profiles) {
         variables.forEach(
-                (name, value) -> relaxedVariables.put(normalize(name).replace(".", ""), value));
-        active = ProfileSelector.select(documents, variables, diagnostics);
+                (name, value) ->
+                        relaxedVariables.merge(
+                                relaxed(name),
+                                value,
+                                (first, later) -> name.contains(".") ? later : first));
+        active = ProfileSelector.select(documents, variables, profiles, diagnostics);
         placeholders = new PlaceholderResolver(variables, active.documents());
         root = PropertyNode.root(active.documents(), placeholders, new FileDiagnostics());
+    }
+
+    /// Returns the spelling that a key shares with its environment variable.
+    public static String relaxed(String name) {
+        return normalize(name).replace(".", "");
     }
 
     /// Normalizes a key for comparison: keeps its letters, digits and dots, in lower case.
@@ -53,16 +70,23 @@ public final class SpringEnvironment {
     ///
     /// @throws BadClauseException if a placeholder has no value
     public String value(String key) throws BadClauseException {
-        String variable = placeholders.variable(key);
-        if (variable == null) {
-            variable = relaxedVariables.get(normalize(key).replace(".", ""));
+        String name = relaxed(key);
+        String variable = relaxedVariables.get(name);
+        if (variable == null && relaxedVariables.containsKey(name + 0)) {
+            variable =
+                    IntStream.iterate(0, i -> relaxedVariables.containsKey(name + i), i -> i + 1)
+                            .mapToObj(i -> relaxedVariables.get(name + i))
+                            .collect(Collectors.joining(","));
         }
+        return variable != null ? resolve(variable) : documentValue(key);
+    }
+
+    /// Like [#value], but a variable only supplies placeholders.
+    public String documentValue(String key) throws BadClauseException {
         return resolve(
-                variable != null
-                        ? variable
-                        : root.child(key).lastDocument().values().stream()
-                                .map(PropertyNode::unresolved)
-                                .collect(Collectors.joining(",")));
+                root.child(key).lastDocument().values().stream()
+                        .map(PropertyNode::unresolved)
+                        .collect(Collectors.joining(",")));
     }
 
     /// Returns the variable that supplies a name: `BOOKS_URL` supplies `books.url`.

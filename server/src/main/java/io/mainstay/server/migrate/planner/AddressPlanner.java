@@ -58,26 +58,13 @@ final class AddressPlanner {
             String outcome = "change it to Mainstay's host and port " + port;
             if (client.isOnLoopback() && client.port() == port) {
                 outcome = "unchanged for a node on the same machine";
-            } else if ((client.isOnLoopback() || hosts.contains(client.host()))
-                    && targetPort.apply(client) == port) {
+            } else if ((isLocal.test(client) || hosts.contains(client.host()))
+                    && (targetPort.apply(client) == port
+                            || (server == Middleware.KAFKA && !services.isEmpty()))) {
                 outcome = "unchanged with the Compose override";
             }
             draft.report.add(
                     Section.ADDRESSES, client + ": " + outcome + ". Used by", client.application());
-        }
-        long remoteServers =
-                clients.stream()
-                        .filter(client -> !client.isOnLoopback() && !hosts.contains(client.host()))
-                        .map(MiddlewareClient::toString)
-                        .distinct()
-                        .count();
-        if ((server == Middleware.REDIS || server.hasVhosts())
-                && services.size() + remoteServers > 1) {
-            draft.report.add(
-                    Section.MANUAL,
-                    "Several "
-                            + server.title
-                            + " servers become one: check that the names of their keys or queues differ");
         }
     }
 

@@ -8,6 +8,8 @@ import io.mainstay.server.migrate.project.ComposeService;
 import io.mainstay.server.migrate.project.ComposeVariables;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +25,6 @@ public final class ComposeOverride {
     public static final String NAME = "compose.mainstay.yaml";
 
     private static final String SERVICE = "mainstay";
-    private static final int NACOS_GRPC_OFFSET = 1_000;
 
     private final ComposeProject compose;
     private final List<ComposeService> replaced;
@@ -33,16 +34,27 @@ public final class ComposeOverride {
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<String, String> environment = new TreeMap<>();
 
+    private final @Nullable ComposeKafkaListeners kafka;
+
+    /// @param brokers the replaced services that run Kafka
     /// @param applications the services that wait for the node even without a declared dependency
     ComposeOverride(
             PlanDraft draft,
             ComposeProject compose,
             List<ComposeService> replaced,
+            List<ComposeService> brokers,
+            List<MiddlewareClient> clients,
             Set<ComposeService> applications) {
         this.compose = compose;
         this.replaced = replaced;
         this.applications = applications;
+        replaced.forEach(service -> hostNames.addAll(compose.hostNames(service)));
+        kafka =
+                draft.replaced.contains(Middleware.KAFKA)
+                        ? planKafka(draft, brokers, clients)
+                        : null;
         replaced.forEach(service -> takeOver(draft, service));
+        publishForHost(draft, clients);
         publishOwnPort(draft, "http.port");
         if (!draft.routes.isEmpty()) {
             publishOwnPort(draft, "gateway.port");
@@ -72,9 +84,61 @@ public final class ComposeOverride {
         }
     }
 
+    private ComposeKafkaListeners planKafka(
+            PlanDraft draft, List<ComposeService> brokers, List<MiddlewareClient> clients) {
+        ComposeKafkaListeners listeners =
+                new ComposeKafkaListeners(
+                        draft.port(Middleware.KAFKA.portKey()),
+                        brokers,
+                        clients.stream()
+                                .filter(client -> client.server() == Middleware.KAFKA)
+                                .filter(
+                                        client ->
+                                                client.isOnLoopback()
+                                                        ? !draft.takenHostPorts.containsKey(
+                                                                client.port())
+                                                        : hostNames.stream()
+                                                                .anyMatch(
+                                                                        client.host()
+                                                                                ::equalsIgnoreCase))
+                                .toList());
+        listeners.published().forEach((host, target) -> publish(draft, host, target));
+        return listeners;
+    }
+
+    /// Publishes the ports of the servers that ran outside of Compose, such as a Eureka module, and those
+    /// that clients on the host use.
+    private void publishForHost(PlanDraft draft, List<MiddlewareClient> clients) {
+        for (Middleware server : draft.replaced) {
+            int port = draft.port(server.portKey());
+            boolean isNeeded =
+                    draft.hostServers.contains(server)
+                            || clients.stream()
+                                    .anyMatch(
+                                            client ->
+                                                    client.server() == server
+                                                            && client.isOnLoopback()
+                                                            && client.port() == port);
+            if (!isNeeded || server == Middleware.KAFKA) {
+                continue;
+            }
+            List<Integer> needed =
+                    switch (server) {
+                        case NACOS -> List.of(port, port + Middleware.NACOS_GRPC_OFFSET);
+                        case ROCKETMQ -> List.of(port, draft.port("rocketmq-broker.port"));
+                        default -> List.of(port);
+                    };
+            needed.stream()
+                    .filter(
+                            each ->
+                                    !ports.containsKey(each)
+                                            && !draft.takenHostPorts.containsKey(each))
+                    .forEach(each -> publish(draft, each, each));
+        }
+    }
+
     private void takeOver(PlanDraft draft, ComposeService service) {
         Set<String> names = compose.hostNames(service);
-        hostNames.addAll(names);
         service.networks()
                 .forEach(
                         network ->
@@ -92,6 +156,9 @@ public final class ComposeOverride {
         service.publishedPorts()
                 .forEach(
                         (host, target) -> {
+                            if (ports.containsKey(host)) {
+                                return;
+                            }
                             if (served.contains(target)) {
                                 publish(draft, host, target);
                             } else {
@@ -101,8 +168,8 @@ public final class ComposeOverride {
                                     && target == draft.port("nacos.port")) {
                                 publish(
                                         draft,
-                                        host + NACOS_GRPC_OFFSET,
-                                        target + NACOS_GRPC_OFFSET);
+                                        host + Middleware.NACOS_GRPC_OFFSET,
+                                        target + Middleware.NACOS_GRPC_OFFSET);
                             }
                         });
         service.otherPorts().forEach(port -> draft.notMoved(source, "port " + port));
@@ -134,14 +201,14 @@ public final class ComposeOverride {
                     };
             listeners.forEach(listener -> served.add(draft.port(listener + ".port")));
         }
-        served.add(draft.port("nacos.port") + NACOS_GRPC_OFFSET);
+        served.add(draft.port("nacos.port") + Middleware.NACOS_GRPC_OFFSET);
         return served;
     }
 
     private void publishOwnPort(PlanDraft draft, String key) {
         Set<Integer> taken = new HashSet<>(ports.keySet());
-        compose.services().forEach(service -> taken.addAll(service.publishedPorts().keySet()));
-        int host = draft.port(key);
+        taken.addAll(draft.takenHostPorts.keySet());
+        int host = draft.hostPort(key);
         while (taken.contains(host)) {
             host++;
         }
@@ -157,12 +224,6 @@ public final class ComposeOverride {
     }
 
     private void advertise(PlanDraft draft) {
-        if (draft.replaced.contains(Middleware.KAFKA)) {
-            environment.put("MAINSTAY_KAFKA_ADVERTISED_HOST", SERVICE);
-            draft.report.add(
-                    Section.MANUAL,
-                    "Add kafka.listeners to the override if Kafka clients run outside of the Compose networks");
-        }
         ports.forEach(
                 (host, target) -> {
                     if (target == draft.port("rocketmq-broker.port")) {
@@ -215,6 +276,12 @@ public final class ComposeOverride {
                                                 planFile.toString().replace("$", "$$")
                                                         + ":/etc/mainstay-plan.json:ro,z"),
                                         plan.adminName()));
+        if (kafka != null) {
+            environment.putAll(
+                    kafka.variables(
+                            SERVICE,
+                            !plan.anonymousListeners().containsKey(Middleware.KAFKA.listener)));
+        }
         environment.forEach(
                 (name, value) -> yaml.append("      " + name + ": " + flow(value) + "\n"));
         yaml.append("    ports:\n");

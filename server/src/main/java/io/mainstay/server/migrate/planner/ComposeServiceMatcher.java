@@ -1,13 +1,13 @@
 package io.mainstay.server.migrate.planner;
 
+import io.mainstay.server.migrate.project.ApplicationLaunch;
 import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.ComposeProject;
 import io.mainstay.server.migrate.project.ComposeService;
-import io.mainstay.server.migrate.project.ComposeVariables;
+import io.mainstay.server.migrate.project.Dockerfile;
 import io.mainstay.server.migrate.project.MigrationReport;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 import io.mainstay.server.migrate.project.ProjectFiles;
-import io.mainstay.server.migrate.project.ShellWords;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,35 +16,31 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Matches Compose services to the project's modules and to servers, and selects the Compose files.
 final class ComposeServiceMatcher {
-    private static final Pattern BASE_IMAGE =
-            Pattern.compile("(?im)^\\h*from\\h+(?:--\\S+\\h+)?(\\S+?)(?:[:@][^/\\s]*)?(?:\\s|$)");
-    private static final Pattern PROPERTY_ARGUMENT =
-            Pattern.compile("(?:-D|--)([\\w.\\[\\]-]+)=(.*)");
-
     private final ProjectFiles files;
     private final BuildModules builds;
     private final Set<Path> modules;
+    private final MigrationOptions options;
 
-    ComposeServiceMatcher(ProjectFiles files, BuildModules builds, Set<Path> modules) {
+    ComposeServiceMatcher(
+            ProjectFiles files, BuildModules builds, Set<Path> modules, MigrationOptions options) {
         this.files = files;
         this.builds = builds;
         this.modules = modules;
+        this.options = options;
     }
 
     /// Reads the given files. Without any, reads the file that has the most kinds of servers, its
     /// override file, and the files beside it that only add services.
-    ComposeProject select(MigrationOptions options, MigrationReport report) {
+    ComposeProject select(MigrationReport report) {
         List<Path> chosen =
                 options.composeFiles().stream()
                         .map(file -> files.root().resolve(file).normalize())
@@ -69,9 +65,16 @@ final class ComposeServiceMatcher {
                         Section.NOT_MOVED, "Other Compose files (see --compose)", files.name(file));
             }
         }
-        return chosen.isEmpty()
-                ? ComposeProject.NONE
-                : ComposeProject.read(files, chosen, options.variables(), report);
+        ComposeProject compose =
+                chosen.isEmpty()
+                        ? ComposeProject.NONE
+                        : ComposeProject.read(files, chosen, options.variables(), report);
+        for (String name : options.serviceRoles().keySet()) {
+            if (compose.services().stream().noneMatch(service -> service.name().equals(name))) {
+                report.add(Section.QUESTIONS, "--service names no Compose service", name);
+            }
+        }
+        return compose;
     }
 
     private List<Path> choose(List<Path> candidates, Map<String, String> variables) {
@@ -84,17 +87,12 @@ final class ComposeServiceMatcher {
                                                 files,
                                                 List.of(file),
                                                 variables,
-                                                new MigrationReport())
+                                                new MigrationReport(Set.of()))
                                         .services()));
         Function<Path, Stream<ComposeService>> servicesOf =
                 file -> services.getOrDefault(file, List.of()).stream();
         Function<Path, Long> kinds =
-                file ->
-                        servicesOf
-                                .apply(file)
-                                .flatMap(service -> servers(service).stream())
-                                .distinct()
-                                .count();
+                file -> servicesOf.apply(file).flatMap(this::possibleServers).distinct().count();
         Path best =
                 candidates.stream()
                         .filter(file -> kinds.apply(file) > 0)
@@ -129,8 +127,30 @@ final class ComposeServiceMatcher {
         return chosen;
     }
 
+    private Stream<Middleware> possibleServers(ComposeService service) {
+        return Stream.concat(
+                runningServers(service).stream(),
+                Stream.of(Middleware.values()).filter(server -> server.isSuggestedBy(service)));
+    }
+
+    /// Returns whether nothing shows what a service runs.
+    boolean isUnknown(ComposeService service) {
+        return !isKept(service)
+                && !options.serviceRoles().containsKey(service.name())
+                && module(service) == null
+                && imageServers(service).isEmpty();
+    }
+
+    boolean isKept(ComposeService service) {
+        return options.kept().contains(service.name());
+    }
+
     /// Returns the servers that a service runs; none if it stays.
     List<Middleware> servers(ComposeService service) {
+        return isKept(service) ? List.of() : runningServers(service);
+    }
+
+    private List<Middleware> runningServers(ComposeService service) {
         List<Middleware> stock = stockServers(service);
         Path module = module(service);
         return !stock.isEmpty() || module == null
@@ -140,6 +160,15 @@ final class ComposeServiceMatcher {
 
     /// Returns the server whose own image a service runs, or builds on.
     List<Middleware> stockServers(ComposeService service) {
+        if (options.serviceRoles().get(service.name()) instanceof String role) {
+            return module(service) != null
+                    ? List.of()
+                    : List.of(
+                            Middleware.ofOption(
+                                    "--service",
+                                    role,
+                                    ", or the directory of a module with Spring configuration"));
+        }
         // A job that sets a server up often uses the server's image.
         if (service.command().stream()
                         .anyMatch(
@@ -149,20 +178,7 @@ final class ComposeServiceMatcher {
                 && service.publishedPorts().isEmpty()) {
             return List.of();
         }
-        String image = service.image();
-        if (service.buildContext() instanceof Path context && Middleware.ofImage(image).isEmpty()) {
-            for (String name : List.of("dockerfile", "Dockerfile")) {
-                if (files.contains(context.resolve(name))) {
-                    image =
-                            BASE_IMAGE
-                                    .matcher(files.text(context.resolve(name)))
-                                    .results()
-                                    .map(match -> match.group(1))
-                                    .reduce(image, (_, later) -> later);
-                }
-            }
-        }
-        List<Middleware> servers = Middleware.ofImage(image);
+        List<Middleware> servers = imageServers(service);
         boolean isConsulTool =
                 servers.contains(Middleware.CONSUL)
                         && !service.command().contains("agent")
@@ -172,8 +188,23 @@ final class ComposeServiceMatcher {
         return isConsulTool ? List.of() : servers;
     }
 
+    private List<Middleware> imageServers(ComposeService service) {
+        List<Middleware> servers = Middleware.ofImage(service.image());
+        return servers.isEmpty()
+                ? Middleware.ofImage(service.dockerfile(files).baseImage())
+                : servers;
+    }
+
     /// Returns the module that a service builds, or whose name it or its image has.
     @Nullable Path module(ComposeService service) {
+        if (options.serviceRoles().get(service.name()) instanceof String role) {
+            Path declared = files.root().resolve(role).normalize();
+            return modules.contains(declared) ? declared : null;
+        }
+        if (service.dockerfilePath(files) instanceof Path file
+                && modules.contains(ProjectFiles.directoryOf(file))) {
+            return ProjectFiles.directoryOf(file);
+        }
         if (service.buildContext() instanceof Path context && modules.contains(context)) {
             return context;
         }
@@ -191,42 +222,32 @@ final class ComposeServiceMatcher {
     }
 
     private static boolean isNamedAfter(ComposeService service, Path module) {
-        String name = ProjectFiles.lowerName(module);
-        String image = service.image();
+        String name = letters(ProjectFiles.lowerName(module));
+        String image = letters(service.image());
         return ("/" + image).endsWith("/" + name)
-                || (service.name().equals(name) && (image.isEmpty() || image.contains(name)));
+                || (letters(service.name()).equals(name)
+                        && (image.isEmpty() || image.contains(name)));
     }
 
-    /// Returns the variables and the property arguments that Compose gives to a module.
-    Map<String, String> variables(ComposeProject compose, Path module) {
-        Map<String, String> variables = new TreeMap<>();
-        for (ComposeService service : compose.services().reversed()) {
-            if (!module.equals(module(service))) {
-                continue;
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
+    }
+
+    /// Returns the different ways in which a module is started.
+    List<ApplicationLaunch> launches(ComposeProject compose, Path module, MigrationReport report) {
+        List<ApplicationLaunch> launches = new ArrayList<>();
+        for (ComposeService service : compose.services()) {
+            if (module.equals(module(service))) {
+                // An image without a build is usually made from the Dockerfile of its module.
+                Dockerfile image =
+                        service.buildContext() == null
+                                ? Dockerfile.read(files, module.resolve("Dockerfile"), Map.of(), "")
+                                : service.dockerfile(files);
+                launches.add(ApplicationLaunch.of(service, image, report));
             }
-            List<String> arguments = new ArrayList<>();
-            service.environment()
-                    .forEach(
-                            (name, value) -> {
-                                variables.put(name, value);
-                                if (name.matches(".*(OPTS|OPTIONS|ARGS|PARAMS)")) {
-                                    arguments.addAll(ShellWords.split(value));
-                                }
-                            });
-            arguments.addAll(service.command());
-            arguments.stream()
-                    .map(PROPERTY_ARGUMENT::matcher)
-                    .filter(Matcher::matches)
-                    .forEach(match -> variables.put(match.group(1), match.group(2)));
         }
-        variables.replaceAll((_, value) -> ComposeVariables.withPlaceholders(value));
-        // A variable that is only passed through has no value, unless Spring binds its name.
-        variables
-                .entrySet()
-                .removeIf(
-                        each ->
-                                each.getValue().equals("${" + each.getKey() + "}")
-                                        && !each.getKey().startsWith("SPRING_"));
-        return variables;
+        return launches.isEmpty()
+                ? List.of(ApplicationLaunch.ON_HOST)
+                : launches.stream().distinct().toList();
     }
 }

@@ -21,11 +21,6 @@ final class ConfigServerPlanner {
     /// @param hasLocalCopy whether `--documents` supplies the documents
     static List<String> plan(PlanDraft draft, SpringApplication server, boolean hasLocalCopy) {
         String source = draft.files.name(server.module());
-        if (server.has("encrypt")) {
-            draft.report.add(
-                    Section.MANUAL,
-                    "Put the encrypt.key of " + source + " into spring-config.decrypt-key-file");
-        }
         if (server.profiles().contains("native")) {
             addSearchLocations(draft, server, hasLocalCopy);
             return List.of(PREFIX + "native.search-locations");
@@ -45,7 +40,7 @@ final class ConfigServerPlanner {
                 List.of("uri", "username", "password", "default-label", "search-paths")) {
             String key = PREFIX + "git." + name;
             String value = server.value(key);
-            if (!value.isEmpty() && !(name.equals("search-paths") && value.contains("{"))) {
+            if (!value.isEmpty()) {
                 draft.set("documents.git." + name, value, source, key);
                 handled.add(key);
             }
@@ -55,6 +50,41 @@ final class ConfigServerPlanner {
                 "Documents of %s: the nodes mirror them once the plan is applied"
                         .formatted(server.value(PREFIX + "git.uri")));
         return handled;
+    }
+
+    /// Reports how the node gets the key for `{cipher}` values. No plan can name a file, or loosen a
+    /// rule for logins.
+    static void reportKey(PlanDraft draft, SpringApplication server, boolean requiresLogin) {
+        boolean isNeeded =
+                server.has("encrypt")
+                        || draft.documents.values().stream()
+                                .anyMatch(each -> each.content().contains("{cipher}"));
+        if (isNeeded && !server.value(PREFIX + "encrypt.enabled").equalsIgnoreCase("false")) {
+            draft.report.add(
+                    Section.MANUAL,
+                    "Write the %s of %s to a file, and start the node with -X spring-config.decrypt-key-file=FILE%s. In the Compose override, mount the file and add the same options to the command"
+                            .formatted(
+                                    server.has("encrypt.key-store")
+                                            ? "private key in the key store, as unencrypted PEM,"
+                                            : "encrypt.key",
+                                    draft.files.name(server.module()),
+                                    requiresLogin
+                                            ? ""
+                                            : " -X spring-config.decrypt-for-anonymous=true, because its clients have no login"));
+        }
+    }
+
+    /// Asks about the refresh of clients, which ends with the server.
+    static void reportBus(PlanDraft draft, SpringApplication server, List<String> dependencies) {
+        if (dependencies.stream()
+                        .anyMatch(
+                                id -> id.matches("spring-cloud-(config-monitor|(starter-)?bus.*)"))
+                && !server.value("spring.cloud.bus.enabled").equalsIgnoreCase("false")) {
+            draft.report.addRisk(
+                    "%s refreshes its clients over Spring Cloud Bus, and Mainstay does not. After a change of the configuration, call /actuator/busrefresh of an application instead"
+                            .formatted(draft.files.name(server.module())),
+                    "no-bus-refresh");
+        }
     }
 
     private static void addSearchLocations(
@@ -117,12 +147,14 @@ final class ConfigServerPlanner {
                     isFound |=
                             draft.loadInto(
                                     client,
+                                    "configserver:",
                                     key(
                                             group,
                                             name
                                                     + (profile.isEmpty() ? "" : "-" + profile)
                                                     + extension),
-                                    extension.equals(".properties"));
+                                    extension.equals(".properties"),
+                                    !profile.isEmpty());
                 }
             }
         }

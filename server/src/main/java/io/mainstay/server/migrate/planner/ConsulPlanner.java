@@ -115,7 +115,7 @@ final class ConsulPlanner {
                                 application.valueOr("data", config + ".data-key"));
                 if (application.value(config + ".format").equalsIgnoreCase("yaml")
                         && draft.consulKeys.get(key) instanceof String yaml) {
-                    load(draft, application, key, yaml);
+                    load(draft, application, key, yaml, !suffix.isEmpty());
                     isFound = true;
                 }
             }
@@ -126,9 +126,13 @@ final class ConsulPlanner {
     }
 
     private static void load(
-            PlanDraft draft, SpringApplication application, String key, String yaml) {
+            PlanDraft draft,
+            SpringApplication application,
+            String key,
+            String yaml,
+            boolean isProfileSpecific) {
         try {
-            application.add(key, yaml, false);
+            application.add(IMPORT, key, yaml, false, isProfileSpecific);
         } catch (PropertyFileException e) {
             application.addUnreadSource(key);
             draft.report.add(

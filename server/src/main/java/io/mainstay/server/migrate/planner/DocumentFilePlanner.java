@@ -288,6 +288,16 @@ final class DocumentFilePlanner {
                 key.name().matches(".*" + EXTENSIONS)
                         ? key.name()
                         : NacosReferences.extension(reader);
-        return draft.loadInto(reader, key, format.endsWith("properties"));
+        return draft.loadInto(
+                reader,
+                "nacos:" + key.name(),
+                key,
+                format.endsWith("properties"),
+                reader.value("spring.cloud.nacos.config.preference").equalsIgnoreCase("remote")
+                        || reader.imports().stream()
+                                .anyMatch(
+                                        each ->
+                                                each.startsWith("nacos:" + key.name())
+                                                        && each.contains("preference=remote")));
     }
 }

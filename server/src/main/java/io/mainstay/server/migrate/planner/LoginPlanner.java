@@ -1,6 +1,8 @@
 package io.mainstay.server.migrate.planner;
 
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.server.migrate.plan.MigrationPlan.PlannedUser;
 import io.mainstay.server.migrate.project.MigrationReport;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Plans users, virtual hosts, and access for clients without credentials. A server whose settings
 /// require a login never gets such access.
@@ -33,6 +36,12 @@ final class LoginPlanner {
 
     private final Set<Middleware> withUnreadSettings = EnumSet.noneOf(Middleware.class);
     private final List<MiddlewareClient> anonymous = new ArrayList<>();
+
+    /// @param replacement the name that its replacement must have; empty for any
+    private record UnusableLogin(
+            Middleware server, String replacement, String name, String source) {}
+
+    private final List<UnusableLogin> unusable = new ArrayList<>();
 
     LoginPlanner(MigrationReport report) {
         this.report = report;
@@ -94,11 +103,9 @@ final class LoginPlanner {
                 || !AccessLimits.isValidName(name)
                 || name.equals(AccessLimits.GUEST)
                 || password.length() > AccessLimits.MAX_PASSWORD_LENGTH) {
-            report.add(
-                    Section.MANUAL,
-                    "Create a user instead of '%s' of %s: its password is encrypted or too long, or its name is not allowed. Used by"
-                            .formatted(name, server.title),
-                    source);
+            boolean isUsableName =
+                    AccessLimits.isValidName(name) && !name.equals(AccessLimits.GUEST);
+            unusable.add(new UnusableLogin(server, isUsableName ? name : "", name, source));
             return;
         }
         PlannedUser known =
@@ -123,6 +130,43 @@ final class LoginPlanner {
                         known.hasAccessKey() || server == Middleware.ROCKETMQ,
                         List.copyOf(granted)));
         report.add(Section.MOVES, "User '" + name + "' with its password, for", server.title);
+    }
+
+    /// Adds the users of `--login`, after all others, and asks for those that are still missing.
+    void addGivenLogins(List<String> logins, Set<Middleware> replaced) {
+        for (String login : logins) {
+            String[] kind = login.split("=", 2);
+            String[] user = kind[kind.length - 1].split(":", 2);
+            if (kind.length < 2 || user.length < 2 || user[1].isEmpty()) {
+                throw new CliException(ExitCode.USAGE, "--login must be KIND=USER:PASSWORD");
+            }
+            Middleware server = Middleware.ofOption("--login", kind[0], "");
+            if (!replaced.contains(server)) {
+                report.add(
+                        Section.QUESTIONS,
+                        "--login names a server that the plan does not replace",
+                        server.title);
+                continue;
+            }
+            unusable.removeIf(
+                    each ->
+                            each.server() == server
+                                    && List.of("", user[0]).contains(each.replacement()));
+            List<String> all = Stream.concat(Stream.of("/"), vhosts.stream()).toList();
+            addUser(server, user[0], user[1], server.hasVhosts() ? all : List.of(), "--login");
+        }
+        for (UnusableLogin login : unusable) {
+            report.add(
+                    Section.QUESTIONS,
+                    (login.replacement().isEmpty()
+                                    ? "Which user replaces '%s' of %s? That name is not allowed. Pass --login %s=USER:PASSWORD, and give that login to"
+                                    : "What is the password of user '%s' of %s? It is encrypted or too long. Pass --login %s=%1$s:PASSWORD. Used by")
+                            .formatted(
+                                    login.name(),
+                                    login.server().title,
+                                    login.server().optionName()),
+                    login.source());
+        }
     }
 
     List<PlannedUser> users() {
@@ -174,8 +218,8 @@ final class LoginPlanner {
                         && (server != Middleware.RABBITMQ || definedUsers.isEmpty())) {
                     report.add(
                             Section.MANUAL,
-                            "Create users for these servers, which may require a login but have no password in the project",
-                            server.title);
+                            "%s may require a login, but the project has no password for it. Add a user to the plan with --login %s=USER:PASSWORD"
+                                    .formatted(server.title, server.optionName()));
                 }
             } else if (namespaces.size() > 1
                     || !namespaces.stream().allMatch(NamespaceName::isValid)) {
@@ -199,8 +243,8 @@ final class LoginPlanner {
         for (MiddlewareClient client : clients) {
             report.add(
                     Section.MANUAL,
-                    "Give these applications a login for %s, because %s"
-                            .formatted(client.server().title, reason),
+                    "Give these applications a login for %s, because %s. --login %s=USER:PASSWORD adds one to the plan"
+                            .formatted(client.server().title, reason, client.server().optionName()),
                     client.application());
         }
     }

@@ -12,8 +12,15 @@ record MiddlewareClient(
         String user,
         String password,
         String scope) {
+    static final String LOOPBACK = "localhost|127\\.[\\d.]+|\\[::1]";
+
     boolean isOnLoopback() {
-        return host.matches("localhost|127\\.[\\d.]+|\\[::1]");
+        return host.matches(LOOPBACK);
+    }
+
+    /// Returns `host:port`, with one spelling for the loopback addresses.
+    String address() {
+        return (isOnLoopback() ? "localhost" : host) + ":" + port;
     }
 
     @Override

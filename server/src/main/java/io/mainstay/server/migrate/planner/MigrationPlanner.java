@@ -4,6 +4,7 @@ import io.mainstay.cli.TextTable;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.migrate.plan.MigrationPlan;
+import io.mainstay.server.migrate.project.ApplicationLaunch;
 import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.ComposeProject;
 import io.mainstay.server.migrate.project.ComposeService;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -28,14 +30,16 @@ import java.util.stream.Collectors;
 public final class MigrationPlanner {
     /// @param routeFiles the route file of each gateway, by name
     /// @param override `null` if no Compose service is replaced
+    /// @param hostPorts the port settings with which a node avoids the applications on its machine
     public record Migration(
             MigrationPlan plan,
             MigrationReport report,
             Map<String, String> routeFiles,
+            Map<String, Integer> hostPorts,
             @Nullable ComposeOverride override) {}
 
     private final MigrationOptions options;
-    private final MigrationReport report = new MigrationReport();
+    private final MigrationReport report;
     private final ProjectFiles files;
     private final PlanDraft draft;
     private final BuildModules builds;
@@ -46,12 +50,13 @@ public final class MigrationPlanner {
 
     private MigrationPlanner(MigrationOptions options) {
         this.options = options;
+        report = new MigrationReport(options.accepted());
         files = new ProjectFiles(options.directory(), options.excluded(), report);
         draft = new PlanDraft(files, report);
         builds = new BuildModules(files, options.profiles());
         Map<Path, List<Path>> modules = SpringApplication.find(files);
-        matcher = new ComposeServiceMatcher(files, builds, modules.keySet());
-        compose = matcher.select(options, report);
+        matcher = new ComposeServiceMatcher(files, builds, modules.keySet(), options);
+        compose = matcher.select(report);
         modules.forEach(this::readApplication);
     }
 
@@ -62,23 +67,46 @@ public final class MigrationPlanner {
 
     private void readApplication(Path module, List<Path> ownFiles) {
         List<Middleware> servers = Middleware.ofDependencies(builds.dependencies(module));
-        Map<String, String> variables = matcher.variables(compose, module);
-        variables.putAll(options.variables());
+        Map<String, String> variables = new TreeMap<>(options.variables());
         // The profile of Config Server selects its backend.
         if (!options.profiles().isEmpty()
                 && (!servers.contains(Middleware.CONFIG_SERVER)
                         || options.profiles().contains("native"))) {
             variables.put("spring.profiles.active", String.join(",", options.profiles()));
         }
-        (servers.isEmpty() ? applications : serverModules)
-                .add(new SpringApplication(module, ownFiles, variables, files, builds, report));
+        List<ComposeService> services = services(service -> module.equals(matcher.module(service)));
+        if (!servers.isEmpty()
+                && !services.isEmpty()
+                && services.stream().allMatch(matcher::isKept)) {
+            report.add(Section.STAYS, "Servers, with --keep", files.name(module));
+            return;
+        }
+        List<ApplicationLaunch> launches = matcher.launches(compose, module, report);
+        // The instances of a server are the nodes of one cluster.
+        for (ApplicationLaunch launch : servers.isEmpty() ? launches : launches.subList(0, 1)) {
+            (servers.isEmpty() ? applications : serverModules)
+                    .add(
+                            new SpringApplication(
+                                    module,
+                                    ownFiles,
+                                    launch.with(variables),
+                                    files,
+                                    builds,
+                                    report));
+        }
     }
 
     private Migration plan() {
         planDocuments();
-        planServers();
-        RoutePlanner.plan(draft, builds, applications);
-        ComposeOverride override = planCompose();
+        List<MiddlewareClient> clients = planServers();
+        List<ComposeService> replaced = services(service -> !matcher.servers(service).isEmpty());
+        HostPortPlanner.plan(draft, applications, services(service -> !replaced.contains(service)));
+        RoutePlanner.plan(
+                draft,
+                builds,
+                applications,
+                new GatewayAddressChecker(draft, compose, replaced, serverModules, applications));
+        ComposeOverride override = planCompose(replaced, clients);
         for (SpringApplication application : applications) {
             report.add(
                     Section.STAYS,
@@ -96,7 +124,7 @@ public final class MigrationPlanner {
         }
         MigrationPlan plan = draft.build(options.allowWeakPasswords());
         check(plan);
-        return new Migration(plan, report, draft.routeFiles, override);
+        return new Migration(plan, report, draft.routeFiles, draft.movedHostPorts, override);
     }
 
     private void planDocuments() {
@@ -123,21 +151,27 @@ public final class MigrationPlanner {
                 .forEach(client -> ConfigServerPlanner.loadInto(draft, client));
     }
 
-    private void planServers() {
-        for (Middleware server : Middleware.values()) {
-            ServerSettingsCollector.plan(
-                    draft,
-                    server,
-                    services(service -> matcher.stockServers(service).contains(server)));
-        }
-        compose.services().forEach(service -> draft.replaced.addAll(matcher.servers(service)));
-        List<MiddlewareClient> clients = new ArrayList<>();
-        applications.forEach(application -> clients.addAll(ClientFinder.find(application, draft)));
-        List<MiddlewareClient> configured = List.copyOf(clients);
+    /// Returns the clients of the replaced servers.
+    private List<MiddlewareClient> planServers() {
+        List<MiddlewareClient> found = new ArrayList<>();
+        applications.forEach(application -> found.addAll(ClientFinder.find(application, draft)));
+        List<MiddlewareClient> configured = List.copyOf(found);
         applications.forEach(
                 application ->
-                        clients.addAll(
+                        found.addAll(
                                 StarterClientFinder.find(application, builds, configured, draft)));
+        List<MiddlewareClient> clients =
+                new ServerInventory(draft, compose, matcher, options.kept()).select(found);
+        for (Middleware server : Middleware.values()) {
+            List<ComposeService> all =
+                    services(service -> matcher.stockServers(service).contains(server));
+            List<ComposeService> moving =
+                    all.stream().filter(service -> !matcher.isKept(service)).toList();
+            if (all.isEmpty() || !moving.isEmpty()) {
+                ServerSettingsCollector.plan(draft, server, moving);
+            }
+        }
+        compose.services().forEach(service -> draft.replaced.addAll(matcher.servers(service)));
         for (MiddlewareClient client : clients) {
             draft.replaced.add(client.server());
             draft.logins.addClient(client);
@@ -145,6 +179,7 @@ public final class MigrationPlanner {
                 draft.addNamespace(client.scope());
             }
         }
+        draft.logins.addGivenLogins(options.logins(), draft.replaced);
         for (Middleware server : draft.replaced) {
             AddressPlanner.plan(
                     draft,
@@ -159,10 +194,11 @@ public final class MigrationPlanner {
                         server.title);
             }
         }
+        return clients;
     }
 
-    private @Nullable ComposeOverride planCompose() {
-        List<ComposeService> replaced = services(service -> !matcher.servers(service).isEmpty());
+    private @Nullable ComposeOverride planCompose(
+            List<ComposeService> replaced, List<MiddlewareClient> clients) {
         String names =
                 compose.files().stream().map(files::name).collect(Collectors.joining(" and "));
         for (ComposeService service : compose.services()) {
@@ -182,6 +218,8 @@ public final class MigrationPlanner {
                         draft,
                         compose,
                         replaced,
+                        services(service -> matcher.servers(service).contains(Middleware.KAFKA)),
+                        clients,
                         Set.copyOf(
                                 services(
                                         service ->
@@ -190,6 +228,17 @@ public final class MigrationPlanner {
     }
 
     private void reportUnreadVariables(ComposeService service) {
+        if (matcher.isUnknown(service)
+                && service.environment().keySet().stream()
+                        .anyMatch(name -> name.matches("(?i)(spring|eureka)[._].*"))
+                && applications.stream()
+                        .anyMatch(application -> !application.launch().isInContainer())) {
+            report.add(
+                    Section.QUESTIONS,
+                    "Which module does each of these services run? Their variables may override its addresses and passwords. Pass --service NAME=DIRECTORY, or --keep NAME if it is not in the project",
+                    service.name());
+            return;
+        }
         for (String name : service.environment().keySet()) {
             if (name.matches("(?i)(spring|eureka|nacos|redis|rabbit|rocketmq|kafka).*")
                     && matcher.module(service) == null) {
@@ -220,7 +269,24 @@ public final class MigrationPlanner {
                         user);
             }
         }
-        if (draft.replaced.isEmpty() && plan.documents().isEmpty() && plan.routes().isEmpty()) {
+        report.unusedAcceptances()
+                .forEach(
+                        name ->
+                                report.add(
+                                        Section.QUESTIONS,
+                                        "--accept names no question of this plan",
+                                        name));
+        if (draft.replaced.contains(Middleware.CONFIG_SERVER)
+                && plan.documents().isEmpty()
+                && !plan.settings().containsKey("documents.git.uri")) {
+            report.addRisk(
+                    "The node would serve no configuration in place of Config Server. Pass its files with --documents DIRECTORY, or --keep it",
+                    "no-documents");
+        }
+        if (report.lines(Section.QUESTIONS).isEmpty()
+                && draft.replaced.isEmpty()
+                && plan.documents().isEmpty()
+                && plan.routes().isEmpty()) {
             report.add(
                     Section.QUESTIONS,
                     "Is this the project's directory? It uses no server that Mainstay replaces");

@@ -73,9 +73,16 @@ final class NacosDumpPlanner {
                 }
             }
         }
-        dump.otherTables()
-                .forEach(
-                        table -> draft.report.add(Section.NOT_MOVED, "Tables of " + source, table));
+        for (String table : dump.otherTables()) {
+            if (table.equals("permissions")) {
+                draft.report.addRisk(
+                        "The permissions of Nacos's users in %s do not move, and each planned user reaches all namespaces. Limit them with 'mainstay user namespaces'"
+                                .formatted(source),
+                        "nacos-permissions");
+            } else {
+                draft.report.add(Section.NOT_MOVED, "Tables of " + source, table);
+            }
+        }
     }
 
     private static PlannedDocument toDocument(Map<String, String> row) {

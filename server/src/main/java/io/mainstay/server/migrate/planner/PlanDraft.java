@@ -51,6 +51,18 @@ final class PlanDraft {
     /// The route files of all gateways by name, also of those that are blocked.
     final SortedMap<String, String> routeFiles = new TreeMap<>();
 
+    /// The replaced modules that ran outside of Compose.
+    final Set<Middleware> hostServers = EnumSet.noneOf(Middleware.class);
+
+    /// The kinds of which several separate servers become one.
+    final Set<Middleware> merged = EnumSet.noneOf(Middleware.class);
+
+    /// The user of each port of the machine that the node must leave free.
+    final Map<Integer, String> takenHostPorts = new HashMap<>();
+
+    /// The ports that replace those of the plan on that machine, by key.
+    final SortedMap<String, Integer> movedHostPorts = new TreeMap<>();
+
     long redisMaxBytes;
     String redisEviction = "";
     String redisEvents = "";
@@ -98,6 +110,19 @@ final class PlanDraft {
 
     void notMoved(String source, String name) {
         report.add(Section.NOT_MOVED, "Settings of " + source, name);
+    }
+
+    /// Reports a setting that does not move, although it affects retention, eviction or access.
+    void notMovedRisk(String source, String name) {
+        report.addRisk(
+                "Settings of %s affect retention, eviction or access, and do not move. Set up an equivalent if you need one"
+                        .formatted(source),
+                name);
+    }
+
+    /// Returns the port of a node that runs on the applications' machine.
+    int hostPort(String key) {
+        return movedHostPorts.getOrDefault(key, port(key));
     }
 
     int port(String key) {
@@ -169,16 +194,25 @@ final class PlanDraft {
     }
 
     /// Adds a document of the plan to an application's configuration. Returns whether it exists.
-    boolean loadInto(SpringApplication application, DocumentKey key, boolean isProperties) {
+    ///
+    /// @see SpringApplication#add
+    boolean loadInto(
+            SpringApplication application,
+            String location,
+            DocumentKey key,
+            boolean isProperties,
+            boolean isProfileSpecific) {
         PlannedDocument document = documents.get(key);
         if (document == null) {
             return false;
         }
         try {
             application.add(
+                    location,
                     key.toString(),
                     FileTextDecoder.decode(document.content().getBytes(StandardCharsets.UTF_8)),
-                    isProperties);
+                    isProperties,
+                    isProfileSpecific);
         } catch (PropertyFileException e) {
             application.addUnreadSource(key.toString());
             report.add(

@@ -2,12 +2,14 @@ package io.mainstay.server.migrate.planner;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.TextTable;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.configuration.properties.PropertyEntry;
 import io.mainstay.gateway.file.RouteFileReader;
 import io.mainstay.gateway.file.SpringEnvironment;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.server.migrate.plan.MigrationPlan.PlannedRoutes;
 import io.mainstay.server.migrate.project.BuildModules;
+import io.mainstay.server.migrate.project.ComposeVariables;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 import io.mainstay.server.migrate.project.SpringApplication;
 
@@ -29,8 +31,11 @@ import java.util.stream.Stream;
 final class RoutePlanner {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+)");
 
+    private static final String NACOS_GROUP = "spring.cloud.nacos.discovery.group";
+
     private final PlanDraft draft;
     private final SpringApplication gateway;
+    private final GatewayAddressChecker addresses;
 
     /// The lines of the route file, which has the gateway's active configuration.
     private final List<String> lines = new ArrayList<>();
@@ -38,12 +43,18 @@ final class RoutePlanner {
     /// The source of each line.
     private final List<String> origins = new ArrayList<>();
 
-    private RoutePlanner(PlanDraft draft, SpringApplication gateway) {
+    private RoutePlanner(
+            PlanDraft draft, SpringApplication gateway, GatewayAddressChecker addresses) {
+        this.addresses = addresses;
         this.draft = draft;
         this.gateway = gateway;
     }
 
-    static void plan(PlanDraft draft, BuildModules builds, List<SpringApplication> applications) {
+    static void plan(
+            PlanDraft draft,
+            BuildModules builds,
+            List<SpringApplication> applications,
+            GatewayAddressChecker addresses) {
         List<SpringApplication> gateways = new ArrayList<>();
         for (SpringApplication each : applications) {
             if (hasRoutes(each)) {
@@ -57,7 +68,7 @@ final class RoutePlanner {
             }
         }
         for (SpringApplication gateway : gateways) {
-            new RoutePlanner(draft, gateway)
+            new RoutePlanner(draft, gateway, addresses)
                     .plan(
                             GatewayCodeScanner.scan(draft.files, builds, gateway.module()),
                             gateways.size() > 1);
@@ -105,8 +116,11 @@ final class RoutePlanner {
                 .anyMatch(gateway::hasVariable)) {
             reasons.add("variables or arguments change its routes or its security");
         }
-        if (!NacosReferences.value(gateway, "discovery", "group").matches("|DEFAULT_GROUP")) {
-            reasons.add("its services are in a Nacos group other than DEFAULT_GROUP");
+        List<String> toNode = addresses.routesToTheNode(result.plan().routes());
+        if (!toNode.isEmpty()) {
+            reasons.add(
+                    "no route may lead to the node itself, so remove those to the servers that it replaces: "
+                            + String.join(", ", toNode));
         }
         if (hasOtherGateways) {
             reasons.add("the routes of several gateways would share one port");
@@ -133,20 +147,24 @@ final class RoutePlanner {
                                         .formatted(name, reason)));
         draft.report.add(
                 Section.MANUAL,
-                "Keep %s running. To replace it, add its checks to %s of --out as RequireToken, ForwardAuth or RequestScript, run 'mainstay route import', and send its clients to port %d"
-                        .formatted(name, file, draft.port("gateway.port")));
+                "Keep %s running. To replace it, add its checks to %s of --out as RequireToken, ForwardAuth or RequestScript, run 'mainstay route import%s', and send its clients to port %d"
+                        .formatted(
+                                name,
+                                file,
+                                namespace().equals(NamespaceName.DEFAULT)
+                                        ? ""
+                                        : " --namespace " + namespace(),
+                                draft.hostPort("gateway.port")));
+    }
+
+    private String namespace() {
+        return NacosReferences.namespace(NacosReferences.value(gateway, "discovery", "namespace"));
     }
 
     private void move(String file, String content, RouteFileReader.ReadResult result) {
         String name = gateway.name();
         List<String> ids = result.plan().routes().stream().map(RouteDefinition::id).toList();
-        draft.routes.add(
-                new PlannedRoutes(
-                        file,
-                        NacosReferences.namespace(
-                                NacosReferences.value(gateway, "discovery", "namespace")),
-                        ids,
-                        content));
+        draft.routes.add(new PlannedRoutes(file, namespace(), ids, content));
         draft.report.add(
                 Section.MOVES,
                 "Routes of " + name,
@@ -154,7 +172,8 @@ final class RoutePlanner {
         draft.report.add(
                 Section.ADDRESSES,
                 "Gateway %s keeps running. Mainstay serves the same routes on port %d"
-                        .formatted(name, draft.port("gateway.port")));
+                        .formatted(name, draft.hostPort("gateway.port")));
+        addresses.reportCallers(gateway);
         result.notes().stream()
                 .filter(note -> note.line() > 0)
                 .forEach(note -> draft.report.add(Section.NOT_MOVED, describe(note)));
@@ -209,9 +228,18 @@ final class RoutePlanner {
                         .distinct()
                         .toList();
         append("--- # variables", "variables");
+        String group = gateway.value(NACOS_GROUP);
+        if (!group.isEmpty()) {
+            append(NACOS_GROUP + ": " + CliJson.write(group), NACOS_GROUP);
+        }
         for (String name : names) {
-            if (gateway.environment().variable(name) instanceof String value) {
-                append(CliJson.write(name) + ": " + CliJson.write(value), "variable " + name);
+            if (!name.equals(NACOS_GROUP)
+                    && gateway.environment().variable(name) instanceof String value) {
+                append(
+                        CliJson.write(name)
+                                + ": "
+                                + CliJson.write(ComposeVariables.withPlaceholders(value)),
+                        "variable " + name);
             }
         }
         return String.join("\n", lines) + "\n";

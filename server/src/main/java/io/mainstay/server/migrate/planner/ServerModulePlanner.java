@@ -7,9 +7,15 @@ import io.mainstay.server.migrate.project.SpringApplication;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Plans the replacement of a module that is itself a Eureka, Config or Nacos server.
 final class ServerModulePlanner {
+    /// The relaxed keys that affect access, or the values that Config Server serves.
+    private static final Pattern RISKY =
+            Pattern.compile(
+                    "((spring)?security|serverssl|encrypt|springcloudconfigserver(overrides|gitrepos|composite|jdbc|vault|redis|svn|aws)).*");
+
     private ServerModulePlanner() {}
 
     static void plan(
@@ -36,8 +42,19 @@ final class ServerModulePlanner {
             handled.add(portKey);
         }
         String password = server.value("spring.security.user.password", "security.user.password");
+        if (kinds.contains(Middleware.CONFIG_SERVER)) {
+            ConfigServerPlanner.reportKey(
+                    draft,
+                    server,
+                    !password.isEmpty()
+                            || dependencies.stream().anyMatch(id -> id.contains("security")));
+            ConfigServerPlanner.reportBus(draft, server, dependencies);
+        }
         for (Middleware kind : kinds) {
             draft.replaced.add(kind);
+            if (!server.launch().isInContainer()) {
+                draft.hostServers.add(kind);
+            }
             draft.report.add(
                     Section.MOVES,
                     "Modules that no longer run, with any code of their own",
@@ -62,12 +79,20 @@ final class ServerModulePlanner {
                                 "security.user.password"));
             }
         }
-        reportRemaining(draft, server, handled.stream().map(ServerModulePlanner::relaxed).toList());
+        reportRemaining(draft, server, handled.stream().map(SpringEnvironment::relaxed).toList());
     }
 
-    /// Returns the spelling that a key shares with its environment variable.
-    private static String relaxed(String name) {
-        return SpringEnvironment.normalize(name).replace(".", "");
+    private static void reportKey(
+            PlanDraft draft, String source, String key, List<String> handled) {
+        String name = SpringEnvironment.relaxed(key);
+        if (handled.contains(name) || name.matches("encryptkey(store.*)?")) {
+            return;
+        }
+        if (RISKY.matcher(name).matches()) {
+            draft.notMovedRisk(source, key);
+        } else {
+            draft.notMoved(source, key);
+        }
     }
 
     private static void reportRemaining(
@@ -75,16 +100,12 @@ final class ServerModulePlanner {
         String source = draft.files.name(server.module());
         for (List<PropertyEntry> document : server.environment().activeDocuments()) {
             for (PropertyEntry entry : document) {
-                String key = entry.key().replaceFirst("\\[\\d+]$", "");
-                if (!handled.contains(relaxed(key))) {
-                    draft.notMoved(source, key);
-                }
+                reportKey(draft, source, entry.key().replaceFirst("\\[\\d+]$", ""), handled);
             }
         }
         for (String name : server.variables().keySet()) {
-            if (name.matches("(?i)(spring|eureka|nacos|server|encrypt)[._].*")
-                    && !handled.contains(relaxed(name))) {
-                draft.notMoved(source, name);
+            if (name.matches("(?i)(spring|eureka|nacos|server|encrypt)[._].*")) {
+                reportKey(draft, source, name, handled);
             }
         }
     }

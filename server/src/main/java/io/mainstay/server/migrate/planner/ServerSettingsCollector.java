@@ -2,6 +2,7 @@ package io.mainstay.server.migrate.planner;
 
 import io.mainstay.server.migrate.project.ComposeService;
 import io.mainstay.server.migrate.project.ComposeVariables;
+import io.mainstay.server.migrate.project.Dockerfile;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 import io.mainstay.server.migrate.project.ProjectFiles;
 import io.mainstay.server.migrate.project.ShellWords;
@@ -14,12 +15,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// Collects the settings of a server from its files, its environment and its command line, in that
 /// order of precedence from low to high.
 final class ServerSettingsCollector {
     private static final String CONFIG_FILE =
             ".*\\.(conf|config|cfg|properties|json|ya?ml|xml|acl|hcl)|enabled_plugins";
+
+    private static final Pattern BROKER_KEY =
+            Pattern.compile("(?m)^\\h*(broker\\.id|node\\.id|log\\.(dirs?|retention))\\b");
 
     /// @param name as written
     record ServerSetting(String source, String name, String value) {
@@ -43,6 +48,11 @@ final class ServerSettingsCollector {
     /// Plans the settings of a server's Compose services, or without any, of the files with its usual names.
     static void plan(PlanDraft draft, Middleware server, List<ComposeService> services) {
         Set<Path> unused = new TreeSet<>(draft.files.named(server.fileRegex));
+        // Other programs have a server.properties too.
+        unused.removeIf(
+                file ->
+                        server == Middleware.KAFKA
+                                && !BROKER_KEY.matcher(draft.files.text(file)).find());
         for (ComposeService service : services) {
             ServerSettingsCollector collector = new ServerSettingsCollector(draft, server);
             for (Path file : collector.filesOf(service)) {
@@ -50,13 +60,14 @@ final class ServerSettingsCollector {
                 collector.readFile(file);
             }
             collector.readService(service);
-            ServerSettingsMapper.map(draft, server, collector.settings);
+            ServerSettingsMapper.map(
+                    draft, server, "service " + service.name(), collector.settings);
         }
         for (Path file : unused) {
             if (services.isEmpty()) {
                 ServerSettingsCollector collector = new ServerSettingsCollector(draft, server);
                 collector.readFile(file);
-                ServerSettingsMapper.map(draft, server, collector.settings);
+                ServerSettingsMapper.map(draft, server, draft.files.name(file), collector.settings);
             } else {
                 draft.report.add(
                         Section.NOT_MOVED,
@@ -72,9 +83,9 @@ final class ServerSettingsCollector {
         if (service.buildContext() instanceof Path context) {
             found.addAll(filesBelow(context, server.fileRegex));
             draft.report.add(
-                    Section.NOT_MOVED, "Instructions in the Dockerfiles of", service.name());
+                    Section.NOT_MOVED, "RUN instructions in the Dockerfiles of", service.name());
         } else if (server == Middleware.REDIS
-                && !service.image().contains("bitnami")
+                && isOfficialRedis(service)
                 && service.command().stream()
                         .noneMatch(word -> word.contains("/") || word.endsWith(".conf"))) {
             // The official image reads only a file that its command names.
@@ -89,6 +100,13 @@ final class ServerSettingsCollector {
                     .forEach(this::reportUnread);
         }
         return found;
+    }
+
+    /// That image takes no settings from variables.
+    private boolean isOfficialRedis(ComposeService service) {
+        String base = service.dockerfile(draft.files).baseImage();
+        String image = base.isEmpty() ? service.image() : base;
+        return !Middleware.ofImage(image).isEmpty() && !image.contains("bitnami");
     }
 
     private List<Path> mountedFiles(Path path, String target) {
@@ -170,20 +188,22 @@ final class ServerSettingsCollector {
 
     private void readService(ComposeService service) {
         String source = "service " + service.name();
-        List<String> words = new ArrayList<>(service.command());
-        service.environment()
-                .forEach(
-                        (name, value) -> {
-                            if (server != Middleware.REDIS) {
-                                put(source, name, value);
-                            } else if (!service.image().contains("bitnami")) {
-                                draft.notMoved(source, name);
-                            } else if (name.endsWith("_EXTRA_FLAGS")) {
-                                words.addAll(ShellWords.split(value));
-                            } else {
-                                put(source, name, value);
-                            }
-                        });
+        Dockerfile image = service.dockerfile(draft.files);
+        List<String> words = new ArrayList<>(service.command(image));
+        Map<String, String> variables = new TreeMap<>(image.environment());
+        variables.putAll(service.environment());
+        variables.forEach(
+                (name, value) -> {
+                    if (server != Middleware.REDIS) {
+                        put(source, name, value);
+                    } else if (isOfficialRedis(service)) {
+                        draft.notMoved(source, name);
+                    } else if (name.endsWith("_EXTRA_FLAGS") || name.equals("REDIS_ARGS")) {
+                        words.addAll(ShellWords.split(value));
+                    } else {
+                        put(source, name, value);
+                    }
+                });
         if (server == Middleware.CONSUL || server == Middleware.ETCD) {
             // Go's flags may have one dash.
             words.replaceAll(word -> word.replaceFirst("^-(?=[a-z])", "--"));
@@ -214,11 +234,14 @@ final class ServerSettingsCollector {
 
     private void reportUnread(String name) {
         draft.logins.onUnreadSettings(server);
-        draft.report.add(
-                Section.NOT_MOVED,
+        String heading =
                 "Files of "
                         + server.title
-                        + " that are missing from the project or have no equivalent",
-                name);
+                        + " that are missing from the project or have no equivalent";
+        if (name.matches("(?i).*(plugins|\\.ez|\\.sock|log(back|4j)[^/]*)")) {
+            draft.report.add(Section.NOT_MOVED, heading, name);
+        } else {
+            draft.report.addRisk(heading + " may affect retention, eviction or access", name);
+        }
     }
 }

@@ -34,11 +34,15 @@ final class ServerSettingsMapper {
         remaining = new TreeMap<>(settings);
     }
 
-    static void map(PlanDraft draft, Middleware server, Map<String, ServerSetting> settings) {
-        new ServerSettingsMapper(draft, server, settings).map();
+    static void map(
+            PlanDraft draft,
+            Middleware server,
+            String source,
+            Map<String, ServerSetting> settings) {
+        new ServerSettingsMapper(draft, server, settings).map(source);
     }
 
-    private void map() {
+    private void map(String source) {
         remaining.forEach(
                 (name, setting) -> {
                     if (requiresLogin(name + "=" + setting.value().toLowerCase(Locale.ROOT))) {
@@ -51,6 +55,12 @@ final class ServerSettingsMapper {
             mapRabbitUser();
         } else if (server == Middleware.ETCD) {
             mapEtcd();
+        } else if (server == Middleware.KAFKA) {
+            KafkaTopicDefaultsMapper.map(draft, source, this::take);
+        } else if (server == Middleware.NACOS || server == Middleware.ROCKETMQ) {
+            // These only require a login, as the node then does.
+            List.of("nacosauthenable", "nacoscoreauthenabled", "aclenable")
+                    .forEach(name -> takeValue("", name));
         }
         for (String name : List.copyOf(remaining.keySet())) {
             String key = nodeKey(name);
@@ -66,7 +76,14 @@ final class ServerSettingsMapper {
                 }
             }
         }
-        remaining.values().forEach(setting -> draft.notMoved(setting.source(), setting.name()));
+        remaining.forEach(
+                (name, setting) -> {
+                    if (SettingRisks.isRisky(name, setting.value())) {
+                        draft.notMovedRisk(setting.source(), setting.name());
+                    } else {
+                        draft.notMoved(setting.source(), setting.name());
+                    }
+                });
     }
 
     private @Nullable String nodeKey(String name) {
@@ -131,13 +148,20 @@ final class ServerSettingsMapper {
                 draft.moved(password.source(), password.name());
             }
         }
+        for (String name : List.of("maxmemory", "maxmemorypolicy")) {
+            // The limit of a cache would evict the keys of the other servers.
+            if (draft.merged.contains(server)
+                    && remaining.remove(name) instanceof ServerSetting setting) {
+                draft.notMoved(setting.source(), setting.name() + " (merged servers do not evict)");
+            }
+        }
         if (take("maxmemory") instanceof ServerSetting limit) {
             mapRedisLimit(limit);
         }
         if (take("maxmemorypolicy") instanceof ServerSetting policy) {
             String name = policy.value().toLowerCase(Locale.ROOT);
             if (EvictionPolicy.ofExternalName(name) == null) {
-                draft.notMoved(policy.source(), policy.name() + " (unknown policy)");
+                draft.notMovedRisk(policy.source(), policy.name());
             } else if (draft.claim("maxmemory-policy", name, policy.source())) {
                 draft.redisEviction = name;
                 draft.moved(policy.source(), policy.name());
@@ -146,7 +170,7 @@ final class ServerSettingsMapper {
         if (take("notifykeyspaceevents") instanceof ServerSetting events
                 && !events.value().isEmpty()) {
             if (NotifyFlags.parse(events.value()) < 0) {
-                draft.notMoved(events.source(), events.name() + " (unsupported event class)");
+                draft.notMovedRisk(events.source(), events.name());
             } else {
                 draft.redisEvents =
                         NotifyFlags.format(NotifyFlags.parse(draft.redisEvents + events.value()));
@@ -163,7 +187,7 @@ final class ServerSettingsMapper {
     private void mapRedisLimit(ServerSetting limit) {
         Matcher size = MEMORY.matcher(limit.value().toLowerCase(Locale.ROOT));
         if (!size.matches()) {
-            draft.notMoved(limit.source(), limit.name() + " (not a size such as 256mb)");
+            draft.notMovedRisk(limit.source(), limit.name());
             return;
         }
         int exponent = size.group(2).isEmpty() ? 0 : 1 + "kmg".indexOf(size.group(2));
@@ -191,7 +215,7 @@ final class ServerSettingsMapper {
             if (ports.size() == 1 && ports.getFirst().matches("[1-9]\\d*")) {
                 draft.set(server.portKey(), ports.getFirst(), urls.source(), urls.name());
             } else {
-                draft.notMoved(urls.source(), urls.name() + " (TLS, or several ports)");
+                draft.notMovedRisk(urls.source(), urls.name());
             }
         }
         // etcd stores its users with its keys, so its settings do not show whether it requires a

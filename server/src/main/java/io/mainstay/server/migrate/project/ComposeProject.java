@@ -3,7 +3,6 @@ package io.mainstay.server.migrate.project;
 import io.mainstay.cli.CliJson;
 import io.mainstay.configuration.properties.PropertyFileException;
 import io.mainstay.configuration.properties.YamlFlattener;
-import io.mainstay.server.migrate.project.MigrationReport.Section;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -30,8 +29,7 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
         Path directory = ProjectFiles.directoryOf(files.getFirst());
         Map<String, String> variables = new HashMap<>(Map.of("PWD", directory.toString()));
         if (project.contains(directory.resolve(".env"))) {
-            variables.putAll(
-                    ComposeVariables.readEnvFile(project, directory.resolve(".env"), overrides));
+            variables.putAll(EnvFile.read(project, directory.resolve(".env"), overrides, Map.of()));
         }
         variables.putAll(overrides);
         Map<String, ComposeService> services = new TreeMap<>();
@@ -46,10 +44,9 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
                         "!reset and !override are not supported; pass the output of 'docker compose config' with --compose");
             }
             if (CliJson.member(root, "include") != null) {
-                report.add(
-                        Section.NOT_MOVED,
-                        project.name(file)
-                                + ": 'include' is not read; pass those files with --compose");
+                report.addRisk(
+                        "The services in 'include' are not read. Pass those files with --compose too",
+                        project.name(file));
             } else if (!(CliJson.member(root, "services") instanceof Map<?, ?>)) {
                 throw project.invalid(file, 0, "the Compose file has no mapping 'services'");
             }
@@ -69,9 +66,8 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
                                             name.toString(),
                                             key -> new ComposeService(key, directory));
                             if (!inheritance.merge(merged, file, layer)) {
-                                report.add(
-                                        Section.NOT_MOVED,
-                                        "Settings that Compose services inherit with 'extends' from outside their directory",
+                                report.addRisk(
+                                        "These Compose services inherit settings with 'extends' from another directory, which are not read. Pass the output of 'docker compose config' with --compose",
                                         merged.name());
                             }
                         });
@@ -102,28 +98,31 @@ public record ComposeProject(List<Path> files, List<ComposeService> services) {
             Map<String, String> variables,
             MigrationReport report) {
 
-        for (String name : service.list("env_file", "path")) {
-            Path file = service.resolve(name);
-            if (project.contains(file)) {
-                service.environment()
-                        .putAll(ComposeVariables.readEnvFile(project, file, variables));
+        Map<String, String> declared = service.declared("environment", variables);
+        for (Object entry : service.elements("env_file").toList()) {
+            Path file =
+                    service.resolve(
+                            String.valueOf(
+                                    entry instanceof Map<?, ?> map ? map.get("path") : entry));
+            if (!project.contains(file)) {
+                report.addRisk(
+                        "These files of 'env_file' are missing, and may have addresses or passwords. Add them, or pass their variables with --set",
+                        ComposeVariables.withPlaceholders(project.name(file)));
+            } else if ("raw".equals(CliJson.member(entry, "format"))) {
+                service.environment().putAll(EnvFile.readRaw(project, file));
             } else {
-                report.add(
-                        Section.NOT_MOVED, "Files that are not in the project", project.name(file));
+                Map<String, String> visible = new HashMap<>(declared);
+                visible.entrySet()
+                        .removeIf(
+                                each ->
+                                        each.getValue()
+                                                .equals(ComposeVariables.unset(each.getKey())));
+                visible.putAll(variables);
+                service.environment()
+                        .putAll(EnvFile.read(project, file, visible, service.environment()));
             }
         }
-        service.mapping("environment")
-                .forEach(
-                        (key, value) -> {
-                            String[] pair = key.split("=", 2);
-                            if (pair.length == 2) {
-                                service.environment().put(pair[0].strip(), pair[1]);
-                            } else if (!value.equals("")) {
-                                service.environment().put(key, value.toString());
-                            } else if (variables.containsKey(key)) {
-                                service.environment().put(key, variables.get(key));
-                            }
-                        });
+        service.environment().putAll(declared);
     }
 
     /// Returns the names under which other containers reach a service.

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,9 +75,14 @@ public final class ComposeService {
                 .toList();
     }
 
-    private Stream<Object> elements(String attribute) {
-        return values(attribute)
-                .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value));
+    Stream<Object> elements(String attribute) {
+        return values(attribute).flatMap(ComposeService::elementsOf);
+    }
+
+    private static Stream<Object> elementsOf(Object value) {
+        return value instanceof List<?> list
+                ? list.stream().map(Object.class::cast)
+                : Stream.of(value);
     }
 
     /// Returns a mapping. The elements of a list become keys with an empty string.
@@ -85,7 +92,11 @@ public final class ComposeService {
                 .forEach(
                         each -> {
                             if (each instanceof Map<?, ?> map) {
-                                map.forEach((key, value) -> entries.put(key.toString(), value));
+                                map.forEach(
+                                        (key, value) ->
+                                                entries.put(
+                                                        key.toString(),
+                                                        Objects.requireNonNullElse(value, "")));
                             } else {
                                 entries.put(each.toString(), "");
                             }
@@ -93,30 +104,97 @@ public final class ComposeService {
         return entries;
     }
 
+    /// Returns the variables of an attribute. One without a value gets that of the project, while an
+    /// empty one stays empty.
+    Map<String, String> declared(String attribute, Map<String, String> project) {
+        return variablesOf(elements(attribute), project);
+    }
+
+    private static Map<String, String> variablesOf(
+            Stream<Object> elements, Map<String, String> project) {
+        Map<String, String> variables = new TreeMap<>();
+        BiConsumer<String, @Nullable Object> put =
+                (name, value) ->
+                        variables.put(
+                                name,
+                                value != null
+                                        ? value.toString()
+                                        : project.getOrDefault(name, ComposeVariables.unset(name)));
+        elements.forEach(
+                each -> {
+                    if (each instanceof Map<?, ?> map) {
+                        map.forEach((name, value) -> put.accept(name.toString(), value));
+                    } else {
+                        String[] pair = each.toString().split("=", 2);
+                        put.accept(pair[0].strip(), pair.length == 2 ? pair[1] : null);
+                    }
+                });
+        return variables;
+    }
+
     /// Returns the image without its tag.
     public String image() {
         return text("image").toLowerCase(Locale.ROOT).replaceFirst("[:@][^/]*$", "");
     }
 
+    private Stream<Object> build(String field) {
+        return values("build")
+                .flatMap(
+                        build ->
+                                Stream.ofNullable(
+                                        build instanceof Map<?, ?> map
+                                                ? map.get(field)
+                                                : field.equals("context") ? build : null));
+    }
+
+    private String buildText(String field, String defaultValue) {
+        return build(field).map(Object::toString).reduce(defaultValue, (_, later) -> later);
+    }
+
     public @Nullable Path buildContext() {
-        Object build = last("build");
-        Object context =
-                build instanceof Map<?, ?> map
-                        ? Objects.requireNonNullElse(map.get("context"), ".")
-                        : build;
-        return context.equals("") ? null : resolve(context.toString());
+        return last("build").equals("") ? null : resolve(buildText("context", "."));
+    }
+
+    /// Returns the path of the Dockerfile, which may not exist; `null` without a build.
+    public @Nullable Path dockerfilePath(ProjectFiles files) {
+        if (!(buildContext() instanceof Path context)) {
+            return null;
+        }
+        String usual = files.contains(context.resolve("dockerfile")) ? "dockerfile" : "Dockerfile";
+        return context.resolve(buildText("dockerfile", usual).replace('\\', '/')).normalize();
+    }
+
+    public Dockerfile dockerfile(ProjectFiles files) {
+        Stream<Object> arguments = build("args").flatMap(ComposeService::elementsOf);
+        return dockerfilePath(files) instanceof Path file
+                ? Dockerfile.read(
+                        files, file, variablesOf(arguments, Map.of()), buildText("target", ""))
+                : Dockerfile.NONE;
     }
 
     /// Returns the words of `entrypoint` and `command`, also those within `sh -c`.
     public List<String> command() {
+        return command(Dockerfile.NONE);
+    }
+
+    /// Like [#command()], with the image's parts that the service does not replace.
+    public List<String> command(Dockerfile image) {
+        Object entrypoint = last("entrypoint");
+        Object command = last("command");
+        if (entrypoint.equals("")) {
+            entrypoint = image.entrypoint();
+            command = command.equals("") ? image.command() : command;
+        }
+        Map<String, String> variables = new HashMap<>(image.environment());
+        variables.putAll(environment);
         List<String> words = new ArrayList<>();
-        for (Object part : List.of(last("entrypoint"), last("command"))) {
+        for (Object part : List.of(entrypoint, command)) {
             for (Object word :
                     part instanceof List<?> list ? list : ShellWords.split(part.toString())) {
                 if (!words.isEmpty() && words.getLast().equals("-c")) {
                     words.addAll(
                             ShellWords.split(
-                                    ComposeVariables.interpolate(word.toString(), environment)));
+                                    ComposeVariables.interpolate(word.toString(), variables)));
                 } else {
                     words.add(word.toString());
                 }

@@ -3,63 +3,95 @@ package io.mainstay.server.migrate.project;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Interpolates the variables of Compose files, and reads `.env` files.
+/// Interpolates the variables of Compose files.
 public final class ComposeVariables {
     /// Encloses the name of a variable without a value, which matters only if the plan needs it.
     private static final String UNSET = "\uE0A8";
 
-    private static final String DOLLAR = "\uE0A9";
-    private static final int MAX_NESTING = 5;
+    private static final int MAX_NESTING = 16;
     private static final int MAX_VALUE_CHARS = 65_536;
-    private static final Pattern INNERMOST =
-            Pattern.compile("\\$([A-Za-z_]\\w*)|\\$\\{(\\w+)(?:(:?)([-+?])([^$}]*))?}");
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("\\h*(?:export\\h+)?([\\w.-]+)\\h*[=:]\\h*(.*?)\\h*");
+    private static final Pattern REFERENCE =
+            Pattern.compile("\\$(?:\\$|([A-Za-z_]\\w*)|\\{([A-Za-z_]\\w*)(?:}|(:?)([-+?])))");
 
     private ComposeVariables() {}
 
     static String interpolate(String text, Map<String, String> variables) {
-        String result = text.replace("$$", DOLLAR);
-        for (int i = 0; i < MAX_NESTING && result.contains("$"); i++) {
-            Matcher match = INNERMOST.matcher(result);
-            StringBuilder expanded = new StringBuilder();
-            while (match.find()) {
-                match.appendReplacement(expanded, "");
-                expanded.append(valueOf(match, variables).replace("$", DOLLAR));
-                if (expanded.length() > MAX_VALUE_CHARS) {
-                    throw new CliException(
-                            ExitCode.USAGE,
-                            "a value with the Compose variable %s expands to more than %d characters"
-                                    .formatted(
-                                            Objects.requireNonNullElse(
-                                                    match.group(1), match.group(2)),
-                                            MAX_VALUE_CHARS));
-                }
-            }
-            result = match.appendTail(expanded).toString();
-        }
-        return result.replace(DOLLAR, "$");
+        return interpolate(text, variables, 0);
     }
 
-    private static String valueOf(Matcher match, Map<String, String> variables) {
-        String name = Objects.requireNonNullElse(match.group(1), match.group(2));
-        String value = variables.getOrDefault(name, UNSET + name + UNSET);
-        boolean isSet =
-                variables.containsKey(name) && !(value.isEmpty() && ":".equals(match.group(3)));
-        return switch (String.valueOf(match.group(4))) {
-            case "-" -> isSet ? value : match.group(5);
-            case "+" -> isSet ? match.group(5) : "";
-            default -> value;
-        };
+    private static String interpolate(String text, Map<String, String> variables, int depth) {
+        if (depth > MAX_NESTING) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Compose variables are nested more than %d levels deep".formatted(MAX_NESTING));
+        }
+        StringBuilder result = new StringBuilder();
+        Matcher match = REFERENCE.matcher(text);
+        int from = 0;
+        while (match.find(from)) {
+            int close = match.group(4) == null ? match.end() - 1 : closingBrace(text, match.end());
+            if (close < 0) {
+                break;
+            }
+            result.append(text, from, match.start());
+            from = close + 1;
+            String name = match.group(1) != null ? match.group(1) : match.group(2);
+            if (name == null) {
+                result.append('$');
+                continue;
+            }
+            String value = variables.getOrDefault(name, unset(name));
+            boolean isSet =
+                    variables.containsKey(name) && !(value.isEmpty() && ":".equals(match.group(3)));
+            result.append(
+                    switch (String.valueOf(match.group(4))) {
+                        case "-" ->
+                                isSet
+                                        ? value
+                                        : interpolate(
+                                                text.substring(match.end(), close),
+                                                variables,
+                                                depth + 1);
+                        case "+" ->
+                                isSet
+                                        ? interpolate(
+                                                text.substring(match.end(), close),
+                                                variables,
+                                                depth + 1)
+                                        : "";
+                        case "?" -> isSet ? value : unset(name);
+                        default -> value;
+                    });
+            if (result.length() > MAX_VALUE_CHARS) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "a value with the Compose variable %s expands to more than %d characters"
+                                .formatted(name, MAX_VALUE_CHARS));
+            }
+        }
+        return result.append(text, from, text.length()).toString();
+    }
+
+    /// Like Compose, falls back to the last brace if they are not balanced.
+    private static int closingBrace(String text, int from) {
+        int open = 1;
+        for (int i = from; i < text.length(); i++) {
+            open += text.charAt(i) == '{' ? 1 : text.charAt(i) == '}' ? -1 : 0;
+            if (open == 0) {
+                return i;
+            }
+        }
+        int last = text.lastIndexOf('}');
+        return last >= from ? last : -1;
+    }
+
+    /// Returns the value of a variable that only the user's shell can supply.
+    static String unset(String name) {
+        return UNSET + name + UNSET;
     }
 
     public static boolean isResolved(String value) {
@@ -73,29 +105,11 @@ public final class ComposeVariables {
 
     /// Writes the variables without a value as `${NAME}`.
     public static String withPlaceholders(String value) {
-        return value.replaceAll(UNSET + "(\\w+)" + UNSET, "\\${$1}");
+        return value.replaceAll(unset("([\\w.-]+)"), "\\${$1}");
     }
 
-    static Map<String, String> readEnvFile(
-            ProjectFiles files, Path file, Map<String, String> outer) {
-        Map<String, String> values = new LinkedHashMap<>();
-        Map<String, String> visible = new HashMap<>(outer);
-        List<String> lines = files.text(file).lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            Matcher line = ASSIGNMENT.matcher(lines.get(i));
-            if (line.matches()) {
-                String raw = line.group(2);
-                String value =
-                        raw.matches("['\"].*")
-                                ? ShellWords.split(raw).getFirst()
-                                : raw.replaceFirst("\\h+#.*", "");
-                value = raw.startsWith("'") ? value : interpolate(value, visible);
-                values.put(line.group(1), value);
-                visible.put(line.group(1), outer.getOrDefault(line.group(1), value));
-            } else if (!lines.get(i).matches("\\h*(#.*|\\w*\\h*)")) {
-                throw files.invalid(file, i + 1, "expected NAME=VALUE on one line");
-            }
-        }
-        return values;
+    /// Takes the variables without a value for empty.
+    public static String withoutUnset(String value) {
+        return value.replaceAll(unset("[\\w.-]+"), "");
     }
 }

@@ -17,6 +17,7 @@ public final class MigrationReport {
         ADDRESSES("addresses", "Addresses"),
         NOT_MOVED("notMoved", "Not moved"),
         MANUAL("manualSteps", "Manual steps"),
+        ACCEPTED("accepted", "Accepted with --accept"),
         /// A plan with questions is neither applied nor written.
         QUESTIONS("questions", "Open questions");
 
@@ -31,6 +32,30 @@ public final class MigrationReport {
 
     /// The items of each heading.
     private final Map<Section, Map<String, Set<String>>> sections = new EnumMap<>(Section.class);
+
+    private final Set<String> accepted;
+    private final Set<String> risks = new TreeSet<>();
+
+    /// @param accepted the names of the risks that the user accepts
+    public MigrationReport(Set<String> accepted) {
+        this.accepted = accepted;
+    }
+
+    /// Adds a difference that may lose data or change access. It is a question until the user accepts
+    /// it by name.
+    public void addRisk(String description, String name) {
+        risks.add(name);
+        if (accepted.contains(name)) {
+            add(Section.ACCEPTED, description, name);
+        } else {
+            add(Section.QUESTIONS, description + ". To go on, pass --accept with", name);
+        }
+    }
+
+    /// Returns the accepted names that no risk has.
+    public List<String> unusedAcceptances() {
+        return accepted.stream().filter(name -> !risks.contains(name)).toList();
+    }
 
     public void add(Section section, String line) {
         items(section, line);

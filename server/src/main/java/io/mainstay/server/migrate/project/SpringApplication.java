@@ -6,17 +6,16 @@ import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.file.SpringEnvironment;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -29,18 +28,18 @@ public final class SpringApplication {
             Pattern.compile("(bootstrap|application)(?:-(.+))?\\.(ya?ml|properties)");
     private static final Pattern MAVEN_TOKEN = Pattern.compile("@([\\w.-]+)@");
 
-    private static final Comparator<Path> ASCENDING_PRECEDENCE =
-            Comparator.comparing(
-                            (Path file) -> ProjectFiles.lowerName(file).startsWith("application"))
-                    .thenComparing(Path::getNameCount)
-                    .thenComparing(file -> ProjectFiles.lowerName(file).endsWith(".properties"));
-
     private final Path module;
-    private final Map<String, String> variables;
+    private final ApplicationLaunch launch;
     private final MigrationReport report;
-    private final List<List<PropertyEntry>> documents = new ArrayList<>();
-    private final IdentityHashMap<List<PropertyEntry>, String> origins = new IdentityHashMap<>();
+    private final ConfigSource root = new ConfigSource("", "", List.of(), false);
     private final Set<String> unreadSources = new TreeSet<>();
+
+    /// The relaxed keys of the documents that override even the variables.
+    private final Set<String> bootstrapKeys = new HashSet<>();
+
+    /// `null` until the files without a profile are read.
+    private @Nullable List<String> profiles;
+
     private SpringEnvironment environment;
 
     /// Returns the configuration files of each application, by the directory of its module.
@@ -56,86 +55,127 @@ public final class SpringApplication {
         return modules;
     }
 
-    /// @param variables the environment and the arguments of the application
     public SpringApplication(
             Path module,
             List<Path> ownFiles,
-            Map<String, String> variables,
+            ApplicationLaunch launch,
             ProjectFiles files,
             BuildModules builds,
             MigrationReport report) {
         this.module = module;
-        this.variables = new TreeMap<>(variables);
+        this.launch = launch;
         this.report = report;
-        environment = new SpringEnvironment(documents, variables);
-        loadFiles(ownFiles.stream().sorted(ASCENDING_PRECEDENCE).toList(), files, builds);
-    }
-
-    private void loadFiles(List<Path> ordered, ProjectFiles files, BuildModules builds) {
-        Set<Path> loaded = new HashSet<>();
-        Consumer<Path> load =
-                file -> {
-                    try {
-                        if (loaded.add(file)) {
-                            add(
-                                    files.name(file),
-                                    builds.filter(module, files.text(file), variables),
-                                    ProjectFiles.lowerName(file).endsWith(".properties"));
-                        }
-                    } catch (PropertyFileException e) {
-                        throw files.invalid(file, e);
-                    }
-                };
-        ordered.stream().filter(file -> profileOf(file).isEmpty()).forEach(load);
-        // Later files cannot select other profiles.
-        String declared = value("spring.profiles.active");
-        if (!declared.isEmpty()) {
-            this.variables.put("spring.profiles.active", declared);
-        }
-        for (String profile : profiles()) {
-            ordered.stream()
-                    .filter(file -> profileOf(file).equalsIgnoreCase(profile))
-                    .forEach(load);
-        }
-        for (String location : imports()) {
-            String resource = "src/main/resources/" + location.replaceFirst("^classpath:", "");
-            Path file =
-                    builds.closure(module).stream()
-                            .map(each -> each.resolve(resource).normalize())
-                            .filter(files::contains)
-                            .findFirst()
-                            .orElse(null);
-            if (file != null) {
-                load.accept(file);
-            } else if (!location.matches("(nacos|configserver|consul):.*")) {
-                addUnreadSource(location.replaceFirst("//[^/]*@", "//"));
+        environment = new SpringEnvironment(List.of(), launch.variables(), null);
+        Set<Path> loaded = new ConfigFileLoader(this, files, builds).load();
+        for (Path file : ownFiles) {
+            String profile = FILE.matcher(ProjectFiles.lowerName(file)).replaceFirst("$2");
+            if (!loaded.contains(file) && !profile.isEmpty()) {
+                report.add(Section.NOT_MOVED, INACTIVE_PROFILES, profile);
             }
         }
-        ordered.stream()
-                .filter(file -> !loaded.contains(file))
-                .forEach(file -> report.add(Section.NOT_MOVED, INACTIVE_PROFILES, profileOf(file)));
+        launch.mounts().keySet().stream()
+                .filter(path -> path.startsWith(files.root()))
+                .flatMap(path -> files.below(path).stream())
+                .filter(
+                        file ->
+                                ProjectFiles.lowerName(file)
+                                        .matches("application\\.(ya?ml|properties)"))
+                .filter(file -> !loaded.contains(file) && !files.name(file).contains("src/main/"))
+                .forEach(file -> addUnreadSource(files.name(file)));
+        reportProfiles(root.descending().toList());
     }
 
-    private static String profileOf(Path file) {
-        return FILE.matcher(ProjectFiles.lowerName(file)).replaceFirst("$2");
+    ConfigSource root() {
+        return root;
     }
 
-    /// Adds a file or document that overrides the earlier ones.
-    public void add(String origin, String text, boolean isProperties) throws PropertyFileException {
-        for (List<PropertyEntry> document : ProjectFiles.parse(text, isProperties)) {
-            documents.add(document);
-            origins.put(document, origin);
-        }
-        List<String> known = environment.profileProblems();
-        environment = new SpringEnvironment(documents, variables);
-        for (List<PropertyEntry> document : documents) {
-            if (!environment.activeDocuments().contains(document)) {
-                document.stream()
+    void fixProfiles(List<String> active) {
+        // Asks for a placeholder without a value.
+        var _ = value("spring.profiles.active");
+        profiles = active.stream().map(ComposeVariables::withPlaceholders).toList();
+        refresh();
+    }
+
+    /// Must follow each change of the sources.
+    void refresh() {
+        environment =
+                new SpringEnvironment(
+                        root.descending()
+                                .map(source -> source.document)
+                                .filter(each -> !each.isEmpty())
+                                .toList()
+                                .reversed(),
+                        launch.variables(),
+                        profiles);
+    }
+
+    boolean isActive(ConfigSource source) {
+        return environment.activeDocuments().contains(source.document);
+    }
+
+    static boolean isProfileCondition(PropertyEntry entry) {
+        return SpringEnvironment.normalize(entry.key())
+                .matches("spring\\.(profiles|config\\.activate\\.onprofile)\\d*");
+    }
+
+    /// Adds a document of a configuration server. An imported one has the precedence of its import.
+    /// Spring Cloud's bootstrap puts any other one above all sources, even the variables.
+    ///
+    /// @param location the start of its import, such as `nacos:orders.yaml`
+    /// @param isProfileSpecific whether an imported document also overrides the files of the profiles
+    public void add(
+            String location,
+            String origin,
+            String text,
+            boolean isProperties,
+            boolean isProfileSpecific)
+            throws PropertyFileException {
+        ConfigSource importer =
+                root.descending()
                         .filter(
-                                entry ->
-                                        SpringEnvironment.normalize(entry.key())
-                                                .matches(
-                                                        "spring\\.(profiles|config\\.activate\\.onprofile)"))
+                                source ->
+                                        source.imports.stream()
+                                                .anyMatch(
+                                                        each ->
+                                                                each.replaceFirst("^optional:", "")
+                                                                        .startsWith(location)))
+                        .findFirst()
+                        .orElse(null);
+        List<ConfigSource> added = new ArrayList<>();
+        for (List<PropertyEntry> document : ProjectFiles.parse(text, isProperties)) {
+            ConfigSource source = new ConfigSource(origin, "", document, false);
+            if (location.startsWith("nacos:")) {
+                valuesIn(document, "spring.config.import")
+                        .forEach(list -> source.imports.addAll(ConfigFileLoader.split(list)));
+            }
+            added.add(source);
+            (importer == null || isProfileSpecific ? root : importer).addOverride(source);
+        }
+        refresh();
+        if (importer == null) {
+            added.stream().filter(this::isActive).forEach(this::addBootstrapKeys);
+        }
+        reportProfiles(added);
+    }
+
+    private void addBootstrapKeys(ConfigSource source) {
+        for (PropertyEntry entry : source.document) {
+            String key = SpringEnvironment.relaxed(entry.key().replaceFirst("\\[\\d+]$", ""));
+            bootstrapKeys.add(key);
+            if (key.equals("springcloudconfigoverridenone")
+                    && entry.value().equalsIgnoreCase("true")) {
+                report.addRisk(
+                        "The plan assumes that documents override an application's own files, but spring.cloud.config.override-none reverses that. Pass the affected values with --set",
+                        "override-none");
+            }
+        }
+    }
+
+    private void reportProfiles(List<ConfigSource> sources) {
+        for (ConfigSource source : sources) {
+            if (!isActive(source)) {
+                source.document.stream()
+                        .filter(SpringApplication::isProfileCondition)
                         .forEach(
                                 entry ->
                                         report.add(
@@ -144,9 +184,12 @@ public final class SpringApplication {
                                                 entry.value()));
             }
         }
-        environment.profileProblems().stream()
-                .filter(problem -> !known.contains(problem))
-                .forEach(problem -> report.add(Section.QUESTIONS, origin + ": " + problem));
+        environment
+                .profileProblems()
+                .forEach(
+                        problem ->
+                                report.add(
+                                        Section.QUESTIONS, module.getFileName() + ": " + problem));
     }
 
     /// Records configuration that the application loads, but that could not be read.
@@ -171,8 +214,12 @@ public final class SpringApplication {
         return environment.profiles();
     }
 
+    public ApplicationLaunch launch() {
+        return launch;
+    }
+
     public Map<String, String> variables() {
-        return variables;
+        return launch.variables();
     }
 
     public SpringEnvironment environment() {
@@ -181,7 +228,11 @@ public final class SpringApplication {
 
     /// Returns the file or document that one of the environment's documents is from.
     public String originOf(List<PropertyEntry> document) {
-        return origins.getOrDefault(document, "");
+        return root.descending()
+                .filter(source -> source.document.equals(document))
+                .map(source -> source.origin)
+                .findFirst()
+                .orElse("");
     }
 
     /// Returns whether a file or a variable sets a key at or below the prefix.
@@ -191,7 +242,7 @@ public final class SpringApplication {
 
     public boolean hasVariable(String prefix) {
         String start = SpringEnvironment.normalize(prefix) + ".";
-        return variables.keySet().stream()
+        return variables().keySet().stream()
                 .anyMatch(
                         name ->
                                 (SpringEnvironment.normalize(name.replace('_', '.')) + ".")
@@ -207,11 +258,11 @@ public final class SpringApplication {
     public String valueOr(String defaultValue, String... keys) {
         for (String key : keys) {
             try {
-                String value = environment.value(key);
+                String value = lookUp(key);
                 if (MAVEN_TOKEN.matcher(value).matches()) {
                     value = environment.resolve(MAVEN_TOKEN.matcher(value).replaceFirst("\\${$1}"));
                 }
-                if (!value.isEmpty()) {
+                if (requireSet(key, value) && !value.isEmpty()) {
                     return value;
                 }
             } catch (BadClauseException unresolved) {
@@ -221,26 +272,70 @@ public final class SpringApplication {
         return defaultValue;
     }
 
-    /// Returns the locations in `spring.config.import` of all active documents, without `optional:`.
-    public List<String> imports() {
+    /// Like [#value], but asks no question, for a value that only improves a hint.
+    public String valueIfResolved(String key) {
+        try {
+            return ComposeVariables.withPlaceholders(lookUp(key));
+        } catch (BadClauseException unresolved) {
+            return "";
+        }
+    }
+
+    private String lookUp(String key) throws BadClauseException {
+        return isSetByBootstrap(key) ? environment.documentValue(key) : environment.value(key);
+    }
+
+    private boolean isSetByBootstrap(String key) throws BadClauseException {
+        String name = SpringEnvironment.relaxed(key);
+        return bootstrapKeys.contains(name)
+                && !launch.forced().contains(name)
+                && !environment
+                        .value("spring.cloud.config.override-system-properties")
+                        .equalsIgnoreCase("false");
+    }
+
+    /// Asks for a variable that Compose takes from the shell.
+    private boolean requireSet(String key, String value) {
+        if (!ComposeVariables.isResolved(value)) {
+            report.add(
+                    Section.QUESTIONS,
+                    "The Compose variable %s has no value in the project: pass --set %<s=VALUE. Used by"
+                            .formatted(ComposeVariables.firstUnset(value)),
+                    key + " of " + module.getFileName());
+        }
+        return ComposeVariables.isResolved(value);
+    }
+
+    /// Returns the resolved value of a key in one document, or the elements of its list.
+    List<String> valuesIn(List<PropertyEntry> document, String key) {
         List<String> values = new ArrayList<>();
-        for (List<PropertyEntry> document : environment.activeDocuments()) {
-            for (PropertyEntry entry : document) {
-                if (SpringEnvironment.normalize(entry.key())
-                        .matches("spring\\.config\\.import\\d*")) {
-                    try {
-                        values.add(environment.resolve(entry.value()));
-                    } catch (BadClauseException unresolved) {
-                        ask(entry.key(), unresolved);
+        for (PropertyEntry entry : document) {
+            if (SpringEnvironment.normalize(entry.key().replaceFirst("\\[\\d+]$", ""))
+                    .equals(key)) {
+                try {
+                    String value = environment.resolve(entry.value());
+                    if (requireSet(key, value)) {
+                        values.add(value);
                     }
+                } catch (BadClauseException unresolved) {
+                    ask(key, unresolved);
                 }
             }
         }
-        values.add(value("spring.config.import"));
-        return values.stream()
-                .flatMap(value -> Stream.of(value.split("[,;](?!\\s*https?:)")))
+        return values;
+    }
+
+    /// Returns the locations that the active sources import, without `optional:` and in ascending precedence.
+    public List<String> imports() {
+        return root
+                .descending()
+                .filter(source -> source.document.isEmpty() || isActive(source))
+                .toList()
+                .reversed()
+                .stream()
+                .flatMap(source -> source.imports.stream())
+                .flatMap(group -> Stream.of(group.split(";(?!\\s*https?:)", -1)))
                 .map(location -> location.strip().replaceFirst("^optional:", ""))
-                .filter(location -> !location.isEmpty())
                 .distinct()
                 .toList();
     }
