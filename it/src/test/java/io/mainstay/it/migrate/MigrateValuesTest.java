@@ -120,4 +120,28 @@ class MigrateValuesTest {
         project.write(RESOURCES + "application-prod.yml", KEY + ": prod");
         assertThat(password()).isEqualTo("prod");
     }
+
+    @Test
+    void composeFileOfAnyNameIsFound() throws IOException {
+        project.write("deploy/infra.yml", "services:\n  cache:\n    image: redis\n    command: ['--requirepass live']");
+        project.write("deploy/apps.yml", "services:\n  app:\n    build: ../app\n    environment: [PASSWORD=live]");
+        assertThat(password()).isEqualTo("live");
+        assertThat(project.section("moves")).contains("requirepass").doesNotContain("live");
+    }
+
+    @Test
+    void seataHasANacosLoginOfItsOwn() throws IOException {
+        project.module("app", "seata.registry: {type: nacos, nacos: {server-addr: 'nacos:8848', username: tx, password: own}}");
+        assertThat(password()).isEqualTo("own");
+    }
+
+    @Test
+    void containerUsesTheConfigServerThatItCanReach() throws IOException {
+        service("environment: {}");
+        project.module("settings", "spring.profiles.active: native", "spring-cloud-config-server");
+        project.write("settings/src/main/resources/app.yml", "a: 1");
+        project.module("app", "spring.config.import: ['optional:configserver:http://a:live@settings:8888', 'optional:configserver:http://b:dev@localhost:8888']");
+        assertThat(project.plan().users()).extracting(PlannedUser::password).containsExactly("live");
+        assertThat(project.plan().documents()).extracting(each -> each.key().name()).containsExactly("app.yml");
+    }
 }

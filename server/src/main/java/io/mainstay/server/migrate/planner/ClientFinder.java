@@ -34,6 +34,7 @@ final class ClientFinder {
         ClientFinder finder = new ClientFinder(application, draft);
         finder.findNacos("discovery");
         finder.findNacos("config");
+        finder.findNacosOfLibraries();
         finder.findRegistries();
         finder.findConsul();
         finder.findEtcd();
@@ -56,6 +57,27 @@ final class ClientFinder {
                     value.apply("username"),
                     value.apply("password"),
                     NacosReferences.namespace(value.apply("namespace")));
+        }
+    }
+
+    /// Seata and Sentinel have Nacos clients of their own.
+    private void findNacosOfLibraries() {
+        List<String> parents = new ArrayList<>(application.environment().children("spring.cloud.sentinel.datasource"));
+        for (String part : List.of("seata.registry", "seata.config")) {
+            if (isUsed("seata") && application.value(part + ".type").equalsIgnoreCase("nacos")) {
+                parents.add(part);
+            }
+        }
+        for (String parent : parents) {
+            UnaryOperator<String> value = key -> application.value(parent + ".nacos." + key);
+            if (application.has(parent + ".nacos.server-addr")) {
+                add(
+                        Middleware.NACOS,
+                        value.apply("server-addr"),
+                        value.apply("username"),
+                        value.apply("password"),
+                        NacosReferences.namespace(value.apply("namespace")));
+            }
         }
     }
 
@@ -136,10 +158,17 @@ final class ClientFinder {
         if (!ConfigServerPlanner.isClient(application)) {
             return;
         }
+        // Of several optional imports, a container cannot use the one for its own localhost.
         String imported =
                 application.imports().stream()
                         .filter(each -> each.startsWith("configserver:"))
-                        .reduce("", (_, later) -> later.substring("configserver:".length()));
+                        .map(each -> each.substring("configserver:".length()))
+                        .reduce(
+                                (earlier, later) ->
+                                        application.launch().isInContainer() && later.matches(".*[/@](" + MiddlewareClient.LOOPBACK + ")\\b.*")
+                                                ? earlier
+                                                : later)
+                        .orElse("");
         add(
                 Middleware.CONFIG_SERVER,
                 imported.isEmpty() ? application.value("spring.cloud.config.uri") : imported,
@@ -230,6 +259,8 @@ final class ClientFinder {
         String jaas =
                 application.value(
                         "spring.kafka.properties.sasl.jaas.config",
+                        "spring.kafka.producer.properties.sasl.jaas.config",
+                        "spring.kafka.consumer.properties.sasl.jaas.config",
                         binder + ".configuration.sasl.jaas.config");
         UnaryOperator<String> option =
                 name ->
@@ -252,6 +283,10 @@ final class ClientFinder {
                 application.value(
                         "spring.kafka.security.protocol",
                         "spring.kafka.properties.security.protocol",
+                        "spring.kafka.producer.security.protocol",
+                        "spring.kafka.consumer.security.protocol",
+                        "spring.kafka.producer.properties.security.protocol",
+                        "spring.kafka.consumer.properties.security.protocol",
                         binder + ".configuration.security.protocol");
         checkTls(Middleware.KAFKA, protocol);
         if (!protocol.matches("(?i)|plaintext") && !jaas.contains("PlainLoginModule")) {

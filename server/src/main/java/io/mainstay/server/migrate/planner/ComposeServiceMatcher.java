@@ -1,5 +1,7 @@
 package io.mainstay.server.migrate.planner;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import io.mainstay.server.migrate.project.ApplicationLaunch;
 import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.ComposeProject;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
 
 /// Matches Compose services to the project's modules and to servers, and selects the Compose files.
 final class ComposeServiceMatcher {
+    private static final Pattern SERVICES = Pattern.compile("(?m)^services:\\h*$");
+    private static final Pattern IMAGE = Pattern.compile("(?m)^ +(image|build):");
+
     private final ProjectFiles files;
     private final BuildModules builds;
     private final Set<Path> modules;
@@ -56,10 +61,15 @@ final class ComposeServiceMatcher {
                                                     .endsWith("src/main/docker"))
                             .toList();
         }
+        List<Path> byContent =
+                files.named(".*\\.ya?ml").stream().filter(this::hasServices).toList();
         if (chosen.isEmpty()) {
             chosen = choose(candidates, options.variables());
         }
-        for (Path file : candidates) {
+        if (chosen.isEmpty()) {
+            chosen = choose(byContent, options.variables());
+        }
+        for (Path file : Stream.concat(candidates.stream(), byContent.stream()).toList()) {
             if (!chosen.contains(file)) {
                 report.add(
                         Section.NOT_MOVED, "Other Compose files (see --compose)", files.name(file));
@@ -75,6 +85,16 @@ final class ComposeServiceMatcher {
             }
         }
         return compose;
+    }
+
+    /// Recognizes a Compose file of another name, such as `infra.yml`.
+    private boolean hasServices(Path file) {
+        if (file.toFile().length() > ProjectFiles.MAX_TEXT_BYTES) {
+            return false;
+        }
+        // Most of these files are not needed, so their encoding must not matter.
+        String text = new String(files.bytes(file, ProjectFiles.MAX_TEXT_BYTES), StandardCharsets.ISO_8859_1);
+        return SERVICES.matcher(text).find() && IMAGE.matcher(text).find();
     }
 
     private List<Path> choose(List<Path> candidates, Map<String, String> variables) {
@@ -169,6 +189,9 @@ final class ComposeServiceMatcher {
                                     role,
                                     ", or the directory of a module with Spring configuration"));
         }
+        if (module(service) instanceof Path module && !Middleware.ofDependencies(builds.dependencies(module)).isEmpty()) {
+            return List.of();
+        }
         // A job that sets a server up often uses the server's image.
         if (service.command().stream()
                         .anyMatch(
@@ -225,8 +248,7 @@ final class ComposeServiceMatcher {
         String name = letters(ProjectFiles.lowerName(module));
         String image = letters(service.image());
         return ("/" + image).endsWith("/" + name)
-                || (letters(service.name()).equals(name)
-                        && (image.isEmpty() || image.contains(name)));
+                || (Stream.of(service.name(), service.text("container_name")).anyMatch(each -> letters(each).equals(name)) && (image.isEmpty() || image.contains(name)));
     }
 
     private static String letters(String name) {

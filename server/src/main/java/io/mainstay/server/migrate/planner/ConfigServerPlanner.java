@@ -14,6 +14,8 @@ import java.util.List;
 final class ConfigServerPlanner {
     private static final String PREFIX = "spring.cloud.config.server.";
 
+    private static final String DEFAULT_LOCATIONS = "classpath:/,classpath:/config,file:./config";
+
     private ConfigServerPlanner() {}
 
     /// Returns the keys of the server that were handled.
@@ -89,9 +91,9 @@ final class ConfigServerPlanner {
 
     private static void addSearchLocations(
             PlanDraft draft, SpringApplication server, boolean hasLocalCopy) {
-        for (String location :
-                server.valueOr("classpath:/config", PREFIX + "native.search-locations")
-                        .split(",")) {
+        String declared = server.value(PREFIX + "native.search-locations");
+        int before = draft.documents.size();
+        for (String location : (declared.isEmpty() ? DEFAULT_LOCATIONS : declared).split(",", -1)) {
             Path directory =
                     server.module()
                             .resolve(
@@ -104,8 +106,13 @@ final class ConfigServerPlanner {
                     directory.startsWith(draft.files.root())
                             ? draft.files.below(directory)
                             : List.of();
+            boolean isOwn =
+                    directory.equals(server.module()) || directory.equals(server.module().resolve("src/main/resources"));
             for (Path file : found) {
-                if (!ProjectFiles.lowerName(file).startsWith(".")) {
+                // Beside the server's own files, only those for other applications are documents.
+                if (isOwn
+                        ? directory.relativize(file).toString().matches("(?!application|bootstrap|(docker-)?compose)\\w[^/]*\\.(ya?ml|properties)")
+                        : !ProjectFiles.lowerName(file).startsWith(".")) {
                     draft.addDocument(
                             key(
                                     DocumentKey.DEFAULT_GROUP,
@@ -113,13 +120,20 @@ final class ConfigServerPlanner {
                             file);
                 }
             }
-            if (found.isEmpty() && !hasLocalCopy) {
-                draft.report.add(
-                        Section.QUESTIONS,
-                        "Where are the documents of these search locations? Pass them with --documents DIRECTORY",
-                        location);
+            if (found.isEmpty() && !declared.isEmpty() && !hasLocalCopy) {
+                askForDocuments(draft, location);
             }
         }
+        if (declared.isEmpty() && draft.documents.size() == before && !hasLocalCopy) {
+            askForDocuments(draft, DEFAULT_LOCATIONS);
+        }
+    }
+
+    private static void askForDocuments(PlanDraft draft, String location) {
+        draft.report.add(
+                Section.QUESTIONS,
+                "Where are the documents of these search locations? Pass them with --documents DIRECTORY",
+                location);
     }
 
     static boolean isClient(SpringApplication application) {

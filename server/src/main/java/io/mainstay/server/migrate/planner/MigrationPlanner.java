@@ -227,10 +227,14 @@ public final class MigrationPlanner {
                                                         || ConsulPlanner.isLoader(service))));
     }
 
+    private boolean runsJava(ComposeService service) {
+        return service.environment().keySet().stream().anyMatch(name -> name.matches("(?i)(spring|eureka)[._].*"))
+                || service.dockerfile(files).baseImage().matches(".*(jdk|jre|java|temurin|corretto|maven|gradle).*");
+    }
+
     private void reportUnreadVariables(ComposeService service) {
         if (matcher.isUnknown(service)
-                && service.environment().keySet().stream()
-                        .anyMatch(name -> name.matches("(?i)(spring|eureka)[._].*"))
+                && runsJava(service)
                 && applications.stream()
                         .anyMatch(application -> !application.launch().isInContainer())) {
             report.add(
@@ -277,6 +281,8 @@ public final class MigrationPlanner {
                                         "--accept names no question of this plan",
                                         name));
         if (draft.replaced.contains(Middleware.CONFIG_SERVER)
+                && serverModules.stream()
+                        .noneMatch(each -> Middleware.ofDependencies(builds.dependencies(each.module())).contains(Middleware.CONFIG_SERVER))
                 && plan.documents().isEmpty()
                 && !plan.settings().containsKey("documents.git.uri")) {
             report.addRisk(

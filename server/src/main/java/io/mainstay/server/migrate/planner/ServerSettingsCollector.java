@@ -204,6 +204,10 @@ final class ServerSettingsCollector {
                         put(source, name, value);
                     }
                 });
+        if (server == Middleware.REDIS) {
+            // Redis also takes a name and its value in one argument.
+            words.replaceAll(word -> word.replaceFirst("^(--[\\w-]+)\\s+(['\"]?)(.*)\\2$", "$1=$3"));
+        }
         if (server == Middleware.CONSUL || server == Middleware.ETCD) {
             // Go's flags may have one dash.
             words.replaceAll(word -> word.replaceFirst("^-(?=[a-z])", "--"));
