@@ -39,10 +39,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Starts a node with a plan and the Kafka settings of its Compose override, and uses it as the applications would.
+/// Starts a node with a plan, its manual steps and the Kafka settings of its Compose override, and uses it as the applications would.
 class MigrateFollowedPlanTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int GATEWAY_PORT = ReservedPorts.reserve();
+
+    private static final String KEY = "key-of-this-test";
+
+    /// `database-secret`, encrypted with [#KEY].
+    private static final String CIPHER =
+            "000102030405060708090a0b0c0d0e0fbdbdbd7116999cf4d5dc87920cb52a16";
 
     @TempDir static Path directory;
     @AutoClose private static EmbeddedNode node;
@@ -64,12 +70,25 @@ class MigrateFollowedPlanTest {
                 spring.cloud.nacos.discovery.group: retail
                 spring.cloud.gateway.routes: [{id: stock, uri: 'lb://stock'}]
                 """);
+        project.module(
+                "settings",
+                "spring.profiles.active: native\nencrypt.key: " + KEY,
+                "spring-cloud-config-server");
+        project.write("settings/src/main/resources/till.yml", "password: '{cipher}" + CIPHER + "'");
         project.plan();
         List<String> settings =
                 new ArrayList<>(
                         List.of(
                                 "migration.plan=" + project.planFile(),
-                                "gateway.port=" + GATEWAY_PORT));
+                                "gateway.port=" + GATEWAY_PORT,
+                                "spring-config.port=0"));
+        Path keyFile = Files.writeString(directory.resolve("key"), KEY);
+        Pattern.compile("-X ([\\w.-]+=\\w+)")
+                .matcher(project.section("manualSteps"))
+                .results()
+                .forEach(
+                        option ->
+                                settings.add(option.group(1).replace("FILE", keyFile.toString())));
         // Without a container, the listener is on the published port itself.
         String override =
                 Files.readString(project.planFile().resolveSibling(ComposeOverride.NAME))
@@ -113,6 +132,12 @@ class MigrateFollowedPlanTest {
             assertThat(retention(topic)).as(topic).isEqualTo("-1");
         }
         assertThat(value(ConfigResource.Type.BROKER, "1", "log.retention.ms")).isEqualTo("-1");
+    }
+
+    @Test
+    void clientWithoutALoginGetsDecryptedValues() throws Exception {
+        assertThat(TestHttp.get(node.addresses().get("spring-config") + "/till/default").body())
+                .contains("database-secret");
     }
 
     @Test

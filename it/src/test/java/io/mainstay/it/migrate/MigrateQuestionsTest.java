@@ -60,6 +60,13 @@ class MigrateQuestionsTest {
     }
 
     @Test
+    void filesOfACacheAndAStoreContradictEachOther() throws IOException {
+        project.write("redis-cache.conf", "maxmemory-policy allkeys-lru");
+        project.write("redis-store.conf", "appendonly yes");
+        assertThat(project.section("questions")).contains("redis-cache.conf", "redis-store.conf");
+    }
+
+    @Test
     void nodesOfOneClusterAreOneServer() throws IOException {
         project.write(
                 "compose.yaml",

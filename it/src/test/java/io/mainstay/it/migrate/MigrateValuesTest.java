@@ -123,15 +123,21 @@ class MigrateValuesTest {
 
     @Test
     void composeFileOfAnyNameIsFound() throws IOException {
-        project.write("deploy/infra.yml", "services:\n  cache:\n    image: redis\n    command: ['--requirepass live']");
-        project.write("deploy/apps.yml", "services:\n  app:\n    build: ../app\n    environment: [PASSWORD=live]");
+        project.write(
+                "deploy/infra.yml",
+                "services:\n  cache:\n    image: redis\n    command: ['--requirepass live']");
+        project.write(
+                "deploy/apps.yml",
+                "services:\n  app:\n    build: ../app\n    environment: [PASSWORD=live]");
         assertThat(password()).isEqualTo("live");
         assertThat(project.section("moves")).contains("requirepass").doesNotContain("live");
     }
 
     @Test
     void seataHasANacosLoginOfItsOwn() throws IOException {
-        project.module("app", "seata.registry: {type: nacos, nacos: {server-addr: 'nacos:8848', username: tx, password: own}}");
+        project.module(
+                "app",
+                "seata.registry: {type: nacos, nacos: {server-addr: 'nacos:8848', username: tx, password: own}}");
         assertThat(password()).isEqualTo("own");
     }
 
@@ -140,8 +146,36 @@ class MigrateValuesTest {
         service("environment: {}");
         project.module("settings", "spring.profiles.active: native", "spring-cloud-config-server");
         project.write("settings/src/main/resources/app.yml", "a: 1");
-        project.module("app", "spring.config.import: ['optional:configserver:http://a:live@settings:8888', 'optional:configserver:http://b:dev@localhost:8888']");
-        assertThat(project.plan().users()).extracting(PlannedUser::password).containsExactly("live");
-        assertThat(project.plan().documents()).extracting(each -> each.key().name()).containsExactly("app.yml");
+        project.module(
+                "app",
+                "spring.config.import: ['optional:configserver:http://a:live@settings:8888', 'optional:configserver:http://b:dev@localhost:8888']");
+        assertThat(project.plan().users())
+                .extracting(PlannedUser::password)
+                .containsExactly("live");
+        assertThat(project.plan().documents())
+                .extracting(each -> each.key().name())
+                .containsExactly("app.yml");
+    }
+
+    @Test
+    void kafkaAddressBelowAnOwnPrefixReplacesTheDefault() throws IOException {
+        project.module("app", "events.bootstrap-servers: broker:9192", "spring-kafka");
+        assertThat(project.section("addresses"))
+                .contains("broker:9192")
+                .doesNotContain("localhost");
+    }
+
+    @Test
+    void configServerFindsItsDocumentsInAMount() throws IOException {
+        project.module(
+                "settings",
+                "spring: {profiles.active: native, cloud.config.server.native.search-locations: 'file:/repo'}",
+                "spring-cloud-config-server");
+        project.write(
+                "compose.yaml",
+                "services: {settings: {build: settings, volumes: ['./shared:/repo']}}");
+        project.write("shared/app.yml", KEY + ": mounted");
+        project.module("app", "spring.config.import: 'configserver:http://localhost:8888'");
+        assertThat(password()).isEqualTo("mounted");
     }
 }

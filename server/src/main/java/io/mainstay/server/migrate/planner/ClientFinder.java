@@ -1,6 +1,7 @@
 package io.mainstay.server.migrate.planner;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.gateway.file.SpringEnvironment;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 import io.mainstay.server.migrate.project.SpringApplication;
 
@@ -62,7 +63,9 @@ final class ClientFinder {
 
     /// Seata and Sentinel have Nacos clients of their own.
     private void findNacosOfLibraries() {
-        List<String> parents = new ArrayList<>(application.environment().children("spring.cloud.sentinel.datasource"));
+        List<String> parents =
+                new ArrayList<>(
+                        application.environment().children("spring.cloud.sentinel.datasource"));
         for (String part : List.of("seata.registry", "seata.config")) {
             if (isUsed("seata") && application.value(part + ".type").equalsIgnoreCase("nacos")) {
                 parents.add(part);
@@ -165,7 +168,11 @@ final class ClientFinder {
                         .map(each -> each.substring("configserver:".length()))
                         .reduce(
                                 (earlier, later) ->
-                                        application.launch().isInContainer() && later.matches(".*[/@](" + MiddlewareClient.LOOPBACK + ")\\b.*")
+                                        application.launch().isInContainer()
+                                                        && later.matches(
+                                                                ".*[/@]("
+                                                                        + MiddlewareClient.LOOPBACK
+                                                                        + ")\\b.*")
                                                 ? earlier
                                                 : later)
                         .orElse("");
@@ -253,7 +260,30 @@ final class ClientFinder {
 
     private void findKafka() {
         String binder = "spring.cloud.stream.kafka.binder";
-        if (!application.has("spring.kafka") && !application.has(binder)) {
+        // Applications that build their own clients keep Kafka's name below a prefix of their own.
+        List<String> ownKeys =
+                application.environment().activeDocuments().stream()
+                        .flatMap(List::stream)
+                        .map(entry -> entry.key().replaceFirst("\\[\\d+]$", ""))
+                        .filter(
+                                key ->
+                                        SpringEnvironment.relaxed(key)
+                                                .matches("(?!spring).*bootstrapservers"))
+                        .distinct()
+                        .toList();
+        for (String key : ownKeys) {
+            add(Middleware.KAFKA, application.value(key), "", "");
+            manual(
+                    "Check whether the Kafka clients of "
+                            + key
+                            + " need a login, which is not read, in");
+        }
+        boolean hasAddress =
+                application.has("spring.kafka.bootstrap-servers")
+                        || application.has(binder + ".brokers");
+        if (ownKeys.isEmpty()
+                ? !application.has("spring.kafka") && !application.has(binder)
+                : !hasAddress) {
             return;
         }
         String jaas =

@@ -94,24 +94,22 @@ final class ConfigServerPlanner {
         String declared = server.value(PREFIX + "native.search-locations");
         int before = draft.documents.size();
         for (String location : (declared.isEmpty() ? DEFAULT_LOCATIONS : declared).split(",", -1)) {
-            Path directory =
-                    server.module()
-                            .resolve(
-                                    location.strip()
-                                            .replaceFirst("^optional:", "")
-                                            .replaceFirst("^classpath:/*", "src/main/resources/")
-                                            .replaceFirst("^file:", ""))
-                            .normalize();
+            Path directory = directoryOf(server, location.strip().replaceFirst("^optional:", ""));
             List<Path> found =
                     directory.startsWith(draft.files.root())
                             ? draft.files.below(directory)
                             : List.of();
             boolean isOwn =
-                    directory.equals(server.module()) || directory.equals(server.module().resolve("src/main/resources"));
+                    directory.equals(server.module())
+                            || directory.equals(server.module().resolve("src/main/resources"));
             for (Path file : found) {
                 // Beside the server's own files, only those for other applications are documents.
                 if (isOwn
-                        ? directory.relativize(file).toString().matches("(?!application|bootstrap|(docker-)?compose)\\w[^/]*\\.(ya?ml|properties)")
+                        ? directory
+                                .relativize(file)
+                                .toString()
+                                .matches(
+                                        "(?!application|bootstrap|(docker-)?compose)\\w[^/]*\\.(ya?ml|properties)")
                         : !ProjectFiles.lowerName(file).startsWith(".")) {
                     draft.addDocument(
                             key(
@@ -127,6 +125,20 @@ final class ConfigServerPlanner {
         if (declared.isEmpty() && draft.documents.size() == before && !hasLocalCopy) {
             askForDocuments(draft, DEFAULT_LOCATIONS);
         }
+    }
+
+    private static Path directoryOf(SpringApplication server, String location) {
+        if (location.startsWith("classpath:")) {
+            return server.module()
+                    .resolve(location.replaceFirst("^classpath:/*", "src/main/resources/"))
+                    .normalize();
+        }
+        String path = location.replaceFirst("^file:(//)?", "");
+        return server.launch()
+                .mountedAt(path)
+                .findFirst()
+                .orElse(server.module().resolve(path))
+                .normalize();
     }
 
     private static void askForDocuments(PlanDraft draft, String location) {

@@ -67,6 +67,14 @@ final class ServerSettingsCollector {
             if (services.isEmpty()) {
                 ServerSettingsCollector collector = new ServerSettingsCollector(draft, server);
                 collector.readFile(file);
+                if (server == Middleware.REDIS && !draft.merged.contains(server)) {
+                    // The files may belong to separate servers, of which only one evicts.
+                    ServerSetting policy = collector.settings.get("maxmemorypolicy");
+                    draft.claim(
+                            "whether Redis evicts",
+                            policy != null && !policy.value().equalsIgnoreCase("noeviction"),
+                            draft.files.name(file));
+                }
                 ServerSettingsMapper.map(draft, server, draft.files.name(file), collector.settings);
             } else {
                 draft.report.add(
@@ -206,7 +214,8 @@ final class ServerSettingsCollector {
                 });
         if (server == Middleware.REDIS) {
             // Redis also takes a name and its value in one argument.
-            words.replaceAll(word -> word.replaceFirst("^(--[\\w-]+)\\s+(['\"]?)(.*)\\2$", "$1=$3"));
+            words.replaceAll(
+                    word -> word.replaceFirst("^(--[\\w-]+)\\s+(['\"]?)(.*)\\2$", "$1=$3"));
         }
         if (server == Middleware.CONSUL || server == Middleware.ETCD) {
             // Go's flags may have one dash.

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 final class SettingRisks {
     private static final Pattern RISKY =
             Pattern.compile(
-                    "retention|reservedtime|expir|ttl|evict|maxmemory|cleanup|compact|quotabackend"
+                    "retention|reservedtime|expir|ttl|evict|maxmemory|cleanup|compact|quotabackend|^createtopics"
                             + "|acl|auth|sasl|ssl|tls|jaas|secur|pass|secret|token|user|permission|encrypt"
                             + "|renamecommand|disablecommands|^include|whitelist|whiteremote|allowlist|readonly");
 

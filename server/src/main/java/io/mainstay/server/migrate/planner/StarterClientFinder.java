@@ -65,6 +65,11 @@ final class StarterClientFinder {
                 continue;
             }
             if (application.unreadSources().isEmpty()) {
+                draft.report.add(
+                        MigrationReport.Section.MANUAL,
+                        "Check that no code sets another address or a login for %s. The plan assumes the defaults, because there is only a starter in"
+                                .formatted(server.title),
+                        application.name());
                 clients.add(
                         new MiddlewareClient(
                                 server,

@@ -134,7 +134,7 @@ public record ApplicationLaunch(
     }
 
     /// Returns the host paths that may be visible at a path of the container.
-    Stream<Path> mountedAt(String path) {
+    public Stream<Path> mountedAt(String path) {
         Path inside = Path.of(workingDirectory).resolve(path).normalize();
         return mounts.entrySet().stream()
                 .filter(mount -> inside.startsWith(mount.getValue()))
