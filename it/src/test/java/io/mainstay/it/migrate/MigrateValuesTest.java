@@ -65,6 +65,8 @@ class MigrateValuesTest {
         assertThat(password()).isEqualTo("json");
         service("environment: {PASSWORD: ''}");
         assertThat(password()).isEmpty();
+        assertThat(password("--set=SPRING_APPLICATION_JSON={\"" + KEY + "\": \"given\"}"))
+                .isEqualTo("given");
     }
 
     @Test

@@ -113,7 +113,7 @@ final class RandomSpringProject {
                                         value));
         for (String name : List.of("SPRING_PROFILES_ACTIVE", "SPRING_PROFILES_INCLUDE")) {
             if (oneIn(3)) {
-                variables.put(name, some(PROFILES));
+                variables.put(name, oneIn(4) ? "${NONE:" + pick(PROFILES) + "}" : some(PROFILES));
             }
         }
         for (String name : List.of("SPRING_CONFIG_IMPORT", "SPRING_CONFIG_ADDITIONAL_LOCATION")) {

@@ -2,6 +2,7 @@ package io.mainstay.gateway.file;
 
 import io.mainstay.configuration.properties.ProfileExpression;
 import io.mainstay.configuration.properties.PropertyEntry;
+import io.mainstay.gateway.clause.BadClauseException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -125,13 +126,20 @@ final class ProfileSelector {
 
     /// Returns the profiles in the variable for a key below `spring.profiles`.
     private static Optional<List<String>> given(String key, PlaceholderResolver placeholders) {
-        return Optional.ofNullable(placeholders.variable("spring.profiles." + key))
-                .map(
-                        names ->
-                                Stream.of(names.split(",", -1))
-                                        .map(String::strip)
-                                        .filter(name -> !name.isEmpty())
-                                        .toList());
+        String names = placeholders.variable("spring.profiles." + key);
+        if (names == null) {
+            return Optional.empty();
+        }
+        try {
+            names = placeholders.resolveAll(names);
+        } catch (BadClauseException unresolved) {
+            // The placeholder remains as the name of the profile, which the caller reports.
+        }
+        return Optional.of(
+                Stream.of(names.split(",", -1))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .toList());
     }
 
     private static boolean isActive(

@@ -31,6 +31,7 @@ public record ApplicationLaunch(
     public static final ApplicationLaunch ON_HOST =
             new ApplicationLaunch(Map.of(), Set.of(), Map.of(), "");
 
+    private static final String JSON_VARIABLE = "SPRING_APPLICATION_JSON";
     private static final Pattern ARGUMENT = Pattern.compile("(?s)(-D|--)([\\w.\\[\\]-]+)=(.*)");
 
     /// Merges the sources of a service in Spring Boot's order: the environment, system properties,
@@ -56,9 +57,7 @@ public record ApplicationLaunch(
                 arguments.stream()
                         .filter(each -> each.group(2).equals("spring.application.json"))
                         .map(each -> each.group(3))
-                        .reduce(
-                                variables.getOrDefault("SPRING_APPLICATION_JSON", ""),
-                                (_, later) -> later);
+                        .reduce(variables.getOrDefault(JSON_VARIABLE, ""), (_, later) -> later);
         try {
             if (!json.isBlank()) {
                 flatten("", Objects.requireNonNullElse(CliJson.parse(json), ""), variables);
@@ -122,6 +121,13 @@ public record ApplicationLaunch(
     public ApplicationLaunch with(Map<String, String> overrides) {
         Map<String, String> all = new TreeMap<>(variables);
         overrides.forEach((name, value) -> put(all, name, value));
+        if (overrides.get(JSON_VARIABLE) instanceof String json) {
+            flatten(
+                    "",
+                    Objects.requireNonNullElse(
+                            CliJson.parse(json, "--set " + JSON_VARIABLE + " is not JSON"), ""),
+                    all);
+        }
         return new ApplicationLaunch(
                 all,
                 Set.copyOf(overrides.keySet().stream().map(SpringEnvironment::relaxed).toList()),
