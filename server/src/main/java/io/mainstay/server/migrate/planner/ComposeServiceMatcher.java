@@ -1,7 +1,5 @@
 package io.mainstay.server.migrate.planner;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import io.mainstay.server.migrate.project.ApplicationLaunch;
 import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.ComposeProject;
@@ -13,6 +11,7 @@ import io.mainstay.server.migrate.project.ProjectFiles;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Matches Compose services to the project's modules and to servers, and selects the Compose files.
@@ -93,7 +93,10 @@ final class ComposeServiceMatcher {
             return false;
         }
         // Most of these files are not needed, so their encoding must not matter.
-        String text = new String(files.bytes(file, ProjectFiles.MAX_TEXT_BYTES), StandardCharsets.ISO_8859_1);
+        String text =
+                new String(
+                        files.bytes(file, ProjectFiles.MAX_TEXT_BYTES),
+                        StandardCharsets.ISO_8859_1);
         return SERVICES.matcher(text).find() && IMAGE.matcher(text).find();
     }
 
@@ -189,7 +192,8 @@ final class ComposeServiceMatcher {
                                     role,
                                     ", or the directory of a module with Spring configuration"));
         }
-        if (module(service) instanceof Path module && !Middleware.ofDependencies(builds.dependencies(module)).isEmpty()) {
+        if (module(service) instanceof Path module
+                && !Middleware.ofDependencies(builds.dependencies(module)).isEmpty()) {
             return List.of();
         }
         // A job that sets a server up often uses the server's image.
@@ -248,7 +252,9 @@ final class ComposeServiceMatcher {
         String name = letters(ProjectFiles.lowerName(module));
         String image = letters(service.image());
         return ("/" + image).endsWith("/" + name)
-                || (Stream.of(service.name(), service.text("container_name")).anyMatch(each -> letters(each).equals(name)) && (image.isEmpty() || image.contains(name)));
+                || (Stream.of(service.name(), service.text("container_name"))
+                                .anyMatch(each -> letters(each).equals(name))
+                        && (image.isEmpty() || image.contains(name)));
     }
 
     private static String letters(String name) {

@@ -57,9 +57,10 @@ final class ConsulPlanner {
                                     }
                                 });
             }
-            if (service.image().contains("consul") && (service.publishedPorts().containsValue(DNS_PORT)
-                    || service.otherPorts().stream()
-                            .anyMatch(port -> port.endsWith(DNS_PORT + "/udp")))) {
+            if (service.image().contains("consul")
+                    && (service.publishedPorts().containsValue(DNS_PORT)
+                            || service.otherPorts().stream()
+                                    .anyMatch(port -> port.endsWith(DNS_PORT + "/udp")))) {
                 draft.report.add(
                         Section.MANUAL,
                         "Set dns.enabled and dns.namespaces if clients use Consul's DNS at",

@@ -228,8 +228,11 @@ public final class MigrationPlanner {
     }
 
     private boolean runsJava(ComposeService service) {
-        return service.environment().keySet().stream().anyMatch(name -> name.matches("(?i)(spring|eureka)[._].*"))
-                || service.dockerfile(files).baseImage().matches(".*(jdk|jre|java|temurin|corretto|maven|gradle).*");
+        return service.environment().keySet().stream()
+                        .anyMatch(name -> name.matches("(?i)(spring|eureka)[._].*"))
+                || service.dockerfile(files)
+                        .baseImage()
+                        .matches(".*(jdk|jre|java|temurin|corretto|maven|gradle).*");
     }
 
     private void reportUnreadVariables(ComposeService service) {
@@ -282,7 +285,11 @@ public final class MigrationPlanner {
                                         name));
         if (draft.replaced.contains(Middleware.CONFIG_SERVER)
                 && serverModules.stream()
-                        .noneMatch(each -> Middleware.ofDependencies(builds.dependencies(each.module())).contains(Middleware.CONFIG_SERVER))
+                        .noneMatch(
+                                each ->
+                                        Middleware.ofDependencies(
+                                                        builds.dependencies(each.module()))
+                                                .contains(Middleware.CONFIG_SERVER))
                 && plan.documents().isEmpty()
                 && !plan.settings().containsKey("documents.git.uri")) {
             report.addRisk(
