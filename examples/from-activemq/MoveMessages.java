@@ -5,10 +5,13 @@ import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.command.ProducerInfo;
+import org.apache.activemq.command.SessionId;
 
 /**
- * Moves the pending messages of a queue or a durable subscription from ActiveMQ to Mainstay. It
- * names no JMS type, so it runs with the libraries of ActiveMQ 5 and 6.
+ * Moves the pending messages of a queue or a durable subscription from ActiveMQ to Mainstay, or
+ * those of a queue back. It names no JMS type, so it runs with the libraries of ActiveMQ 5 and 6.
  */
 public class MoveMessages {
 
@@ -58,6 +61,10 @@ public class MoveMessages {
             to.createProducer(queue).close();
             return drain((ActiveMQMessageConsumer) from.createConsumer(queue), target, queue);
         }
+        // Only ActiveMQ reports its URL.
+        if (target.getBrokerInfo().getBrokerURL() != null) {
+            throw new IllegalArgumentException("The target of a subscription must be Mainstay");
+        }
         var topic = new ActiveMQTopic(args[5]);
         String selector = args.length > 6 ? args[6] : null;
         boolean noLocal = Boolean.getBoolean("no.local");
@@ -72,11 +79,16 @@ public class MoveMessages {
     private static long drain(
             ActiveMQMessageConsumer consumer, ActiveMQConnection target, ActiveMQQueue queue)
             throws Exception {
+        // Every connection has the session -1.
+        var producer =
+                new ProducerId(new SessionId(target.getConnectionInfo().getConnectionId(), -1), 1);
+        target.syncSendPacket(new ProducerInfo(producer));
         long moved = 0;
         ActiveMQMessage message;
         while ((message = (ActiveMQMessage) consumer.receive(IDLE_MS)) != null) {
             var copy = message.copy();
             copy.setDestination(queue);
+            copy.setProducerId(producer);
             copy.setTransactionId(null);
             // After an interruption, Mainstay recognizes the messages that it already has.
             // A dead letter queue may hold copies of one message from several queues.

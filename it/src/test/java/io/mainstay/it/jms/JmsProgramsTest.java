@@ -3,6 +3,7 @@ package io.mainstay.it.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.it.ProgramOutput;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -138,6 +140,21 @@ class JmsProgramsTest extends JmsTestBase {
                 assertThat(moved.getObjectProperty("amount")).isEqualTo(7);
                 expect(consumer, numbers(200));
             }
+            assertThat(
+                            ProgramOutput.of(
+                                    directory,
+                                    Map.of(),
+                                    JavaProcess.sameJava().toString(),
+                                    "-cp",
+                                    CURRENT_CLIENT,
+                                    MOVE,
+                                    url(),
+                                    activeMq.url(),
+                                    "subscription",
+                                    "shop.2",
+                                    "audit",
+                                    name))
+                    .contains("must be Mainstay");
         }
         assertThat(browse(source.createBrowser(queue))).isEmpty();
     }
