@@ -6,9 +6,8 @@ import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.KafkaTopicSettings;
 
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -26,7 +25,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -139,24 +137,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
     /// without any setting, and so with Kafka's retention.
     static boolean isReadOnly(TopicView topic, TopicSetting setting) {
         return topic.settings().get(setting.key()) instanceof String value
-                && !isValidForKafka(setting, value);
-    }
-
-    private static boolean isValidForKafka(TopicSetting setting, String value) {
-        ConfigDef.ConfigKey kafka = LogConfig.configKeys().get(setting.key());
-        if (kafka == null
-                || (setting == TopicSetting.REMOTE_STORAGE_ENABLE && Boolean.parseBoolean(value))) {
-            return false;
-        }
-        try {
-            Object parsed = ConfigDef.parseType(setting.key(), value, kafka.type);
-            if (kafka.validator != null) {
-                kafka.validator.ensureValid(setting.key(), parsed);
-            }
-            return true;
-        } catch (ConfigException rejected) {
-            return false;
-        }
+                && !KafkaTopicSettings.isValid(setting, value);
     }
 
     private static ConfigType typeOf(TopicSetting setting) {
