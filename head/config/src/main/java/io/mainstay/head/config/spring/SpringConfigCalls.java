@@ -147,12 +147,11 @@ final class SpringConfigCalls {
 
     private ConfigResponse respond(String accept, boolean resolves, boolean awaitsMirror) {
         if (path.format() == SpringConfigPath.Format.FILE) {
-            return file(accept.startsWith(BINARY), resolves);
+            return file(accept.startsWith(BINARY), resolves, awaitsMirror);
         }
         List<FlatPropertySource> sources = sources();
         if (revisions.isEmpty() && awaitsMirror) {
-            throw new ConfigRequestException(
-                    503, "The Git repository is not mirrored yet; see 'mainstay status'");
+            throw notMirrored();
         }
         // A client tries its next label after a 404.
         if (revisions.isEmpty()
@@ -185,6 +184,11 @@ final class SpringConfigCalls {
                                     .map(entry -> entry.getKey() + ": " + entry.getValue())
                                     .collect(Collectors.joining("\n")));
         };
+    }
+
+    private static ConfigRequestException notMirrored() {
+        return new ConfigRequestException(
+                503, "The Git repository is not mirrored yet; see 'mainstay status'");
     }
 
     /// Returns the labels, highest precedence first.
@@ -318,8 +322,8 @@ final class SpringConfigCalls {
         return withOrigins ? new ConfigResponse(WITH_ORIGINS, json.body()) : json;
     }
 
-    private ConfigResponse file(boolean isBinary, boolean resolves) {
-        DocumentContent content = findFile(path.file().replace("(_)", ":"));
+    private ConfigResponse file(boolean isBinary, boolean resolves, boolean awaitsMirror) {
+        DocumentContent content = findFile(path.file().replace("(_)", ":"), awaitsMirror);
         if (isBinary) {
             return new ConfigResponse(BINARY, content.bytes());
         }
@@ -329,7 +333,7 @@ final class SpringConfigCalls {
                         : content.text());
     }
 
-    private DocumentContent findFile(String file) {
+    private DocumentContent findFile(String file, boolean awaitsMirror) {
         List<String> variants =
                 SpringConfigPath.names(path.profile() + ",default").stream()
                         .map(
@@ -348,6 +352,9 @@ final class SpringConfigCalls {
                     }
                 }
             }
+        }
+        if (awaitsMirror) {
+            throw notMirrored();
         }
         throw ConfigRequestException.notFound(
                 reader, "Document '%s' does not exist".formatted(file));
