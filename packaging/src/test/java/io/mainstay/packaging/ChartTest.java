@@ -271,7 +271,7 @@ class ChartTest {
                         "config=kafka.listeners: A://:1",
                         "externalKafka.domain cannot",
                         "tolerations[0].typo=x",
-                        "Unrecognized field")
+                        "Unrecognized property \"typo\"")
                 .forEach(
                         (set, error) ->
                                 assertThatThrownBy(() -> RenderedChart.production(directory, set))
