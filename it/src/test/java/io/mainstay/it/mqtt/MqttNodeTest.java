@@ -329,6 +329,7 @@ class MqttNodeTest extends MqttCases {
             var reply = client.read();
             assertThat(reply.text() + reply.properties())
                     .isEqualTo("PUBLISH y/z pong q1[09000163, 2600016b000137]");
+            channel.queueDelete("bridge");
         }
     }
 
