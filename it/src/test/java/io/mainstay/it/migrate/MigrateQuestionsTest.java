@@ -167,15 +167,12 @@ class MigrateQuestionsTest {
     }
 
     @Test
-    void refreshOverTheBusIsAQuestionAndTheKeyAStep() throws IOException {
+    void keyOfConfigServerIsAStep() throws IOException {
         project.module(
                 "settings",
                 "spring.profiles.active: native\nencrypt.key: k",
-                "spring-cloud-config-server",
-                "spring-cloud-starter-bus-amqp");
+                "spring-cloud-config-server");
         project.write("settings/src/main/resources/config/a.yml", "a: 1");
-        assertThat(project.section("questions")).contains("no-bus-refresh");
-        assertThat(project.plan("--accept=no-bus-refresh").documents()).hasSize(1);
         assertThat(project.section("manualSteps"))
                 .contains("spring-config.decrypt-for-anonymous=true");
     }

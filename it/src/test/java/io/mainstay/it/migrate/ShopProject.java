@@ -6,6 +6,7 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.server.command.MigrateCommand;
 import io.mainstay.server.migrate.plan.MigrationPlan;
 import io.mainstay.server.migrate.plan.PlanFile;
+import io.mainstay.server.migrate.planner.ComposeOverride;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,6 +65,24 @@ record ShopProject(Path root) {
             throw new AssertionError(result);
         }
         return PlanFile.read(planFile());
+    }
+
+    /// Returns the settings of the plan, and those of the printed start command.
+    Map<String, String> startSettings(String... options) throws IOException {
+        Map<String, String> settings = new TreeMap<>(plan(options).settings());
+        tryPlan(options)
+                .out()
+                .lines()
+                .filter(line -> line.contains("mainstay start"))
+                .flatMap(line -> Pattern.compile("-X (\\S+)=(\\S+)").matcher(line).results())
+                .forEach(option -> settings.put(option.group(1), option.group(2)));
+        return settings;
+    }
+
+    /// Writes the plan, and returns its Compose override.
+    String override(String... options) throws IOException {
+        plan(options);
+        return Files.readString(planFile().resolveSibling(ComposeOverride.NAME));
     }
 
     /// Returns the lines of one section of the report.

@@ -45,7 +45,9 @@ final class MigrationOutput {
             next.append("Wrote " + directory + ". Start a node with the plan:\n  ")
                     .append(migration.plan().needsAdmin() ? "MAINSTAY_NEW_PASSWORD=... " : "")
                     .append("mainstay start --plan " + quote(plan));
-            migration.hostPorts().forEach((key, port) -> next.append(" -X " + key + "=" + port));
+            migration
+                    .startSettings()
+                    .forEach((key, value) -> next.append(" -X " + quote(key + "=" + value)));
             if (migration.override() instanceof ComposeOverride override) {
                 Path file =
                         Files.writeString(
@@ -86,8 +88,8 @@ final class MigrationOutput {
                 directory, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private static String quote(Path file) {
-        String text = file.toString();
-        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    private static String quote(Object argument) {
+        String text = argument.toString();
+        return text.matches("[\\w./=@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

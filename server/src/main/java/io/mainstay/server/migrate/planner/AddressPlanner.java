@@ -56,7 +56,15 @@ final class AddressPlanner {
         draft.report.add(Section.MOVES, "Servers", server.title + " on port " + port);
         for (MiddlewareClient client : clients) {
             String outcome = "change it to Mainstay's host and port " + port;
-            if (client.isOnLoopback() && client.port() == port) {
+            if (client.isDiscovering()) {
+                outcome = "the node registers itself, unless a manual step says otherwise";
+            } else if (client.isOnLoopback()
+                    && client.isInContainer()
+                    && (client.port() == port || isLocal.test(client))) {
+                outcome =
+                        "a container cannot reach that address, so check its profile, or change it to mainstay:"
+                                + port;
+            } else if (client.isOnLoopback() && client.port() == port) {
                 outcome = "unchanged for a node on the same machine";
             } else if ((isLocal.test(client) || hosts.contains(client.host()))
                     && (targetPort.apply(client) == port

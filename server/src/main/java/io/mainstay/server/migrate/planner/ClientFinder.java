@@ -7,6 +7,7 @@ import io.mainstay.server.migrate.project.SpringApplication;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds the servers that an application uses, from the standard properties of their Spring clients.
 final class ClientFinder {
@@ -161,6 +164,12 @@ final class ClientFinder {
         if (!ConfigServerPlanner.isClient(application)) {
             return;
         }
+        String user = application.valueOr("user", "spring.cloud.config.username");
+        String password = application.value("spring.cloud.config.password");
+        if (application.value("spring.cloud.config.discovery.enabled").equalsIgnoreCase("true")) {
+            addDiscovering(Middleware.CONFIG_SERVER, user, password);
+            return;
+        }
         // Of several optional imports, a container cannot use the one for its own localhost.
         String imported =
                 application.imports().stream()
@@ -179,12 +188,8 @@ final class ClientFinder {
         add(
                 Middleware.CONFIG_SERVER,
                 imported.isEmpty() ? application.value("spring.cloud.config.uri") : imported,
-                application.valueOr("user", "spring.cloud.config.username"),
-                application.value("spring.cloud.config.password"));
-        if (application.value("spring.cloud.config.discovery.enabled").equalsIgnoreCase("true")) {
-            manual(
-                    "Set spring-config.advertised-host and spring-config.service for the applications that discover Config Server");
-        }
+                user,
+                password);
     }
 
     private void findRedis() {
@@ -300,13 +305,17 @@ final class ClientFinder {
                                 .map(match -> match.group(2))
                                 .findFirst()
                                 .orElse("");
+        // Producers, consumers and the binder may each have brokers of their own.
         add(
                 Middleware.KAFKA,
-                application.value(
-                        "spring.kafka.bootstrap-servers",
-                        "spring.kafka.producer.bootstrap-servers",
-                        "spring.kafka.consumer.bootstrap-servers",
-                        binder + ".brokers"),
+                Stream.of(
+                                "spring.kafka.bootstrap-servers",
+                                "spring.kafka.producer.bootstrap-servers",
+                                "spring.kafka.consumer.bootstrap-servers",
+                                binder + ".brokers")
+                        .map(application::value)
+                        .filter(each -> !each.isEmpty())
+                        .collect(Collectors.joining(",")),
                 option.apply("username"),
                 option.apply("password"));
         String protocol =
@@ -326,21 +335,31 @@ final class ClientFinder {
     }
 
     private void findSeata() {
-        if (!isUsed("seata")) {
+        if (application.value("seata.enabled").equalsIgnoreCase("false")) {
             return;
         }
-        String registry =
-                application.valueOr("file", "seata.registry.type").toLowerCase(Locale.ROOT);
+        Path ownFile = application.module().resolve("src/main/resources/registry.conf");
+        if (draft.files.contains(ownFile)) {
+            draft.report.addRisk(
+                    "Seata's registry.conf and file.conf are not read. If they name a registry, set the node's seata.registry.* as the guide 'Migrate from Seata' shows",
+                    "seata-registry-conf");
+        } else if (!application.has("seata")) {
+            return;
+        }
+        String registry = SeataRegistryPlanner.registryOf(application);
         if (registry.equals("file")) {
             add(Middleware.SEATA, application.value("seata.service.grouplist"), "", "");
         } else {
-            draft.replaced.add(Middleware.SEATA);
-            manual(
-                    "Set seata.registry.types and the related node settings for the applications that find Seata in "
-                            + registry);
+            addDiscovering(Middleware.SEATA, "", "");
         }
-        if (application.has("seata.access-key")) {
+        if (registry.equals("eureka")) {
+            add(Middleware.EUREKA, application.value("seata.registry.eureka.service-url"), "", "");
+        } else if (registry.equals("zk")) {
+            add(Middleware.ZOOKEEPER, application.value("seata.registry.zk.server-addr"), "", "");
+        }
+        if (!application.value("seata.access-key").isEmpty()) {
             draft.logins.requireLogin(Middleware.SEATA);
+            manual("Replace seata.access-key with a token from 'mainstay user token create' in");
         }
     }
 
@@ -427,6 +446,7 @@ final class ClientFinder {
                     new MiddlewareClient(
                             server,
                             application.name(),
+                            application.launch().isInContainer(),
                             address.group("host").toLowerCase(Locale.ROOT),
                             port(server, address),
                             login != null && colon > 0 ? decode(login.substring(0, colon)) : user,
@@ -435,6 +455,19 @@ final class ClientFinder {
                                     ? decode(path.substring(1))
                                     : scope));
         }
+    }
+
+    private void addDiscovering(Middleware server, String user, String password) {
+        clients.add(
+                new MiddlewareClient(
+                        server,
+                        application.name(),
+                        application.launch().isInContainer(),
+                        "",
+                        server.defaultPort,
+                        user,
+                        password,
+                        NamespaceName.DEFAULT));
     }
 
     private static int port(Middleware server, Matcher address) {

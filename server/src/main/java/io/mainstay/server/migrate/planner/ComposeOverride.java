@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,7 +60,9 @@ public final class ComposeOverride {
         if (!draft.routes.isEmpty()) {
             publishOwnPort(draft, "gateway.port");
         }
+        draft.unstorableSettings().forEach(this::set);
         advertise(draft);
+        advertiseInRegistry(draft, clients);
         if (replaced.stream().map(ComposeService::networks).distinct().count() > 1) {
             draft.report.add(
                     Section.MANUAL,
@@ -71,6 +74,15 @@ public final class ComposeOverride {
                 draft.report.add(
                         Section.QUESTIONS,
                         "The Compose project already has a service 'mainstay': select other files with --compose");
+            }
+            if (!replaced.contains(service)) {
+                service.list("profiles", "")
+                        .forEach(
+                                profile ->
+                                        draft.report.add(
+                                                Section.MANUAL,
+                                                "Add --profile NAME to the Compose command for each of these that you use",
+                                                profile));
             }
             List<String> shared = new ArrayList<>(service.mapping("volumes_from").keySet());
             shared.add(service.text("network_mode"));
@@ -117,8 +129,11 @@ public final class ComposeOverride {
                                     .anyMatch(
                                             client ->
                                                     client.server() == server
-                                                            && client.isOnLoopback()
-                                                            && client.port() == port);
+                                                            && (client.isDiscovering()
+                                                                    ? !client.isInContainer()
+                                                                    : client.isOnLoopback()
+                                                                            && client.port()
+                                                                                    == port));
             if (!isNeeded || server == Middleware.KAFKA) {
                 continue;
             }
@@ -231,6 +246,36 @@ public final class ComposeOverride {
                         environment.put("MAINSTAY_ROCKETMQ_DIRECT_IN_SUBNET", "true");
                     }
                 });
+    }
+
+    /// Chooses the host under which the node registers itself for Config Server's and Seata's clients.
+    private void advertiseInRegistry(PlanDraft draft, List<MiddlewareClient> clients) {
+        for (Middleware server : draft.replaced) {
+            List<MiddlewareClient> discovering =
+                    clients.stream()
+                            .filter(client -> client.server() == server && client.isDiscovering())
+                            .toList();
+            if (discovering.stream().anyMatch(MiddlewareClient::isInContainer)) {
+                set(server.listener + ".advertised-host", SERVICE);
+                discovering.stream()
+                        .filter(client -> !client.isInContainer())
+                        .forEach(
+                                client ->
+                                        draft.report.add(
+                                                Section.MANUAL,
+                                                "With the Compose override, the registry has the host name mainstay for %s. Resolve it to 127.0.0.1 for"
+                                                        .formatted(server.title),
+                                                client.application()));
+            } else if (!discovering.isEmpty()) {
+                set(server.listener + ".advertised-host", "127.0.0.1");
+            }
+        }
+    }
+
+    private void set(String key, String value) {
+        environment.put(
+                "MAINSTAY_" + key.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"),
+                value.replace("$", "$$"));
     }
 
     /// Returns the files that precede this one on Compose's command line.

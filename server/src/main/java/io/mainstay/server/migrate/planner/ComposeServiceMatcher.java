@@ -1,7 +1,6 @@
 package io.mainstay.server.migrate.planner;
 
 import io.mainstay.server.migrate.project.ApplicationLaunch;
-import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.ComposeProject;
 import io.mainstay.server.migrate.project.ComposeService;
 import io.mainstay.server.migrate.project.Dockerfile;
@@ -31,14 +30,17 @@ final class ComposeServiceMatcher {
     private static final Pattern IMAGE = Pattern.compile("(?m)^ +(image|build):");
 
     private final ProjectFiles files;
-    private final BuildModules builds;
+    private final ServerModules serverModules;
     private final Set<Path> modules;
     private final MigrationOptions options;
 
     ComposeServiceMatcher(
-            ProjectFiles files, BuildModules builds, Set<Path> modules, MigrationOptions options) {
+            ProjectFiles files,
+            ServerModules serverModules,
+            Set<Path> modules,
+            MigrationOptions options) {
         this.files = files;
-        this.builds = builds;
+        this.serverModules = serverModules;
         this.modules = modules;
         this.options = options;
     }
@@ -173,12 +175,11 @@ final class ComposeServiceMatcher {
         return isKept(service) ? List.of() : runningServers(service);
     }
 
-    private List<Middleware> runningServers(ComposeService service) {
+    /// Returns the servers that a service runs, also if it stays.
+    List<Middleware> runningServers(ComposeService service) {
         List<Middleware> stock = stockServers(service);
         Path module = module(service);
-        return !stock.isEmpty() || module == null
-                ? stock
-                : Middleware.ofDependencies(builds.dependencies(module));
+        return !stock.isEmpty() || module == null ? stock : serverModules.kindsOf(module);
     }
 
     /// Returns the server whose own image a service runs, or builds on.
@@ -192,8 +193,7 @@ final class ComposeServiceMatcher {
                                     role,
                                     ", or the directory of a module with Spring configuration"));
         }
-        if (module(service) instanceof Path module
-                && !Middleware.ofDependencies(builds.dependencies(module)).isEmpty()) {
+        if (module(service) instanceof Path module && !serverModules.kindsOf(module).isEmpty()) {
             return List.of();
         }
         // A job that sets a server up often uses the server's image.

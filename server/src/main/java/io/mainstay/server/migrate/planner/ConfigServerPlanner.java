@@ -76,19 +76,6 @@ final class ConfigServerPlanner {
         }
     }
 
-    /// Asks about the refresh of clients, which ends with the server.
-    static void reportBus(PlanDraft draft, SpringApplication server, List<String> dependencies) {
-        if (dependencies.stream()
-                        .anyMatch(
-                                id -> id.matches("spring-cloud-(config-monitor|(starter-)?bus.*)"))
-                && !server.value("spring.cloud.bus.enabled").equalsIgnoreCase("false")) {
-            draft.report.addRisk(
-                    "%s refreshes its clients over Spring Cloud Bus, and Mainstay does not. After a change of the configuration, call /actuator/busrefresh of an application instead"
-                            .formatted(draft.files.name(server.module())),
-                    "no-bus-refresh");
-        }
-    }
-
     private static void addSearchLocations(
             PlanDraft draft, SpringApplication server, boolean hasLocalCopy) {
         String declared = server.value(PREFIX + "native.search-locations");
@@ -151,9 +138,35 @@ final class ConfigServerPlanner {
     static boolean isClient(SpringApplication application) {
         return !application.value("spring.cloud.config.enabled").equalsIgnoreCase("false")
                 && (application.has("spring.cloud.config.uri")
+                        || hasOnlyStarter(application)
                         || application.has("spring.cloud.config.discovery")
                         || application.imports().stream()
                                 .anyMatch(each -> each.startsWith("configserver:")));
+    }
+
+    /// Spring Cloud's bootstrap needs no property. Without it, the starter fails unless the check is off.
+    private static boolean hasOnlyStarter(SpringApplication application) {
+        return application.hasLibrary("spring-cloud-(starter-config|config-client)")
+                && !application.hasLibrary("spring-cloud-config-server")
+                && !application
+                        .value("spring.cloud.config.import-check.enabled")
+                        .equalsIgnoreCase("false");
+    }
+
+    /// Makes the node register itself for a client that discovers Config Server.
+    static void planRegistration(PlanDraft draft, SpringApplication client) {
+        draft.require(
+                "spring-config.service",
+                client.valueOr("configserver", "spring.cloud.config.discovery.service-id"),
+                client.name());
+        draft.require("spring-config.advertised-host", "127.0.0.1", client.name());
+        if (!client.value("spring.cloud.nacos.discovery.namespace").matches("|public")
+                || !client.value("spring.cloud.nacos.discovery.group").matches("|DEFAULT_GROUP")) {
+            draft.report.add(
+                    Section.MANUAL,
+                    "The node registers Config Server only in the default namespace and group. Replace spring.cloud.config.discovery with its URL in",
+                    client.name());
+        }
     }
 
     /// Adds the planned documents to the configuration of a client.

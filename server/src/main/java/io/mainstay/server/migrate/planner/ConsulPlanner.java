@@ -13,6 +13,8 @@ import java.util.List;
 
 /// Plans the keys that JHipster's `consul-config-loader` writes, and reads them as Spring Cloud Consul does.
 final class ConsulPlanner {
+    static final String UNREAD_KEYS = "Consul's keys";
+
     private static final String PREFIX = "spring.cloud.consul";
     private static final String IMPORT = "consul:";
     private static final int MAX_VALUE_BYTES = 512 << 10;
@@ -122,7 +124,7 @@ final class ConsulPlanner {
             }
         }
         if (!isFound) {
-            application.addUnreadSource("Consul's keys");
+            application.addUnreadSource(UNREAD_KEYS);
         }
     }
 

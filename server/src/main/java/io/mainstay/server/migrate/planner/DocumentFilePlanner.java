@@ -34,6 +34,7 @@ final class DocumentFilePlanner {
 
     private final PlanDraft draft;
     private final ProjectFiles files;
+    private final List<SpringApplication> applications;
     private final List<SpringApplication> readers;
 
     /// The files that `--documents` has placed.
@@ -41,6 +42,7 @@ final class DocumentFilePlanner {
 
     DocumentFilePlanner(PlanDraft draft, List<SpringApplication> applications) {
         this.draft = draft;
+        this.applications = applications;
         files = draft.files;
         readers =
                 applications.stream()
@@ -146,7 +148,9 @@ final class DocumentFilePlanner {
             }
         }
         files.named(METADATA).stream().filter(placed::add).forEach(this::reportMetadata);
-        if (!readers.isEmpty()) {
+        if (!readers.isEmpty()
+                || applications.stream()
+                        .anyMatch(each -> !NacosReferences.ofLibraries(each).isEmpty())) {
             discoverFiles(namespaces);
         }
     }
@@ -157,8 +161,8 @@ final class DocumentFilePlanner {
         for (SpringApplication reader : readers) {
             wanted.addAll(NacosReferences.declared(reader));
             wanted.addAll(NacosReferences.implied(reader));
-            wanted.addAll(NacosReferences.rules(reader));
         }
+        applications.forEach(each -> wanted.addAll(NacosReferences.ofLibraries(each)));
         Set<Path> directories = new HashSet<>();
         List<Path> unplaced = new ArrayList<>();
         for (Path file : files.named("[^.].*")) {
@@ -281,6 +285,19 @@ final class DocumentFilePlanner {
                 reader.addUnreadSource("nacos:" + implied.getLast());
             }
         }
+    }
+
+    /// Reports the missing documents of Sentinel and Seata, which an application's documents may name too.
+    void reportMissing() {
+        applications.stream()
+                .flatMap(each -> NacosReferences.ofLibraries(each).stream())
+                .filter(key -> !draft.documents.containsKey(key))
+                .forEach(
+                        key ->
+                                draft.report.add(
+                                        Section.MANUAL,
+                                        "Pass --documents if these exist; without them, Sentinel has no rules, and Seata may not find its transaction group",
+                                        "nacos:" + key));
     }
 
     private boolean load(SpringApplication reader, DocumentKey key) {

@@ -37,13 +37,7 @@ final class GatewayCodeScanner {
         files.unreadModules()
                 .forEach(module -> code.obstacles().add("unread module " + files.name(module)));
         for (Path module : builds.closure(gateway)) {
-            List<Path> sources =
-                    files.below(module.resolve("src/main")).stream()
-                            .filter(
-                                    file ->
-                                            ProjectFiles.lowerName(file)
-                                                    .matches(".*\\.(java|kt|groovy|scala)"))
-                            .toList();
+            List<Path> sources = files.sources(module);
             if (files.hasUnreadBelow(module) || (sources.isEmpty() && module.equals(gateway))) {
                 code.obstacles().add("unread sources of " + files.name(module));
             }

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Moves the listeners of a node off the ports that applications and remaining services use on its machine.
+/// Moves the listeners of a node off the ports that applications, services and replaced servers use.
 final class HostPortPlanner {
     private HostPortPlanner() {}
 
@@ -34,10 +34,7 @@ final class HostPortPlanner {
                     .keySet()
                     .forEach(port -> draft.takenHostPorts.put(port, "service " + service.name()));
         }
-        List<HeadPort> ports =
-                SettingsCatalog.mainstay().modules().heads().stream()
-                        .flatMap(head -> head.ports().stream())
-                        .toList();
+        List<HeadPort> ports = allPorts();
         Set<Integer> used = new HashSet<>(draft.takenHostPorts.keySet());
         ports.forEach(port -> used.addAll(opened(port, draft.port(port.portKey()))));
         for (HeadPort port : ports) {
@@ -52,6 +49,47 @@ final class HostPortPlanner {
         }
     }
 
+    /// Moves the listeners that the project does not use off the ports of its servers.
+    static void moveUnusedListeners(PlanDraft draft) {
+        List<HeadPort> ports = allPorts();
+        Set<Integer> planned = new HashSet<>();
+        Set<Integer> used = new HashSet<>();
+        for (HeadPort port : ports) {
+            used.addAll(opened(port, draft.port(port.portKey())));
+            if (draft.settings.containsKey(port.portKey())) {
+                planned.addAll(opened(port, draft.port(port.portKey())));
+            }
+        }
+        for (HeadPort port : ports) {
+            int old = draft.port(port.portKey());
+            if (port.enabledByDefault()
+                    && !draft.settings.containsKey(port.portKey())
+                    && opened(port, old).stream().anyMatch(planned::contains)) {
+                int free = takeFree(port, old, used);
+                draft.settings.put(port.portKey(), "" + free);
+                draft.report.add(
+                        Section.ADDRESSES,
+                        "Listeners whose default port a replaced server has",
+                        port.portKey() + "=" + free);
+            }
+        }
+    }
+
+    private static List<HeadPort> allPorts() {
+        return SettingsCatalog.mainstay().modules().heads().stream()
+                .flatMap(head -> head.ports().stream())
+                .toList();
+    }
+
+    private static int takeFree(HeadPort port, int first, Set<Integer> used) {
+        int free = first;
+        while (opened(port, free).stream().anyMatch(used::contains)) {
+            free++;
+        }
+        used.addAll(opened(port, free));
+        return free;
+    }
+
     private static List<Integer> opened(HeadPort port, int number) {
         return port.portKey().equals(Middleware.NACOS.portKey())
                 ? List.of(number, number + Middleware.NACOS_GRPC_OFFSET)
@@ -59,11 +97,7 @@ final class HostPortPlanner {
     }
 
     private static void move(PlanDraft draft, HeadPort port, int taken, Set<Integer> used) {
-        int free = draft.port(port.portKey());
-        while (opened(port, free).stream().anyMatch(used::contains)) {
-            free++;
-        }
-        used.addAll(opened(port, free));
+        int free = takeFree(port, draft.port(port.portKey()), used);
         draft.movedHostPorts.put(port.portKey(), free);
         boolean hasClients =
                 draft.replaced.stream().anyMatch(server -> server.listener.equals(port.id()));

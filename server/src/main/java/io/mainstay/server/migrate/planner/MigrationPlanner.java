@@ -30,12 +30,12 @@ import java.util.stream.Collectors;
 public final class MigrationPlanner {
     /// @param routeFiles the route file of each gateway, by name
     /// @param override `null` if no Compose service is replaced
-    /// @param hostPorts the port settings with which a node avoids the applications on its machine
+    /// @param startSettings the settings of a node on the applications' machine that are not in the plan
     public record Migration(
             MigrationPlan plan,
             MigrationReport report,
             Map<String, String> routeFiles,
-            Map<String, Integer> hostPorts,
+            Map<String, String> startSettings,
             @Nullable ComposeOverride override) {}
 
     private final MigrationOptions options;
@@ -43,6 +43,7 @@ public final class MigrationPlanner {
     private final ProjectFiles files;
     private final PlanDraft draft;
     private final BuildModules builds;
+    private final ServerModules modules;
     private final ComposeServiceMatcher matcher;
     private final ComposeProject compose;
     private final List<SpringApplication> applications = new ArrayList<>();
@@ -54,10 +55,11 @@ public final class MigrationPlanner {
         files = new ProjectFiles(options.directory(), options.excluded(), report);
         draft = new PlanDraft(files, report);
         builds = new BuildModules(files, options.profiles());
-        Map<Path, List<Path>> modules = SpringApplication.find(files);
-        matcher = new ComposeServiceMatcher(files, builds, modules.keySet(), options);
+        modules = new ServerModules(files, builds);
+        Map<Path, List<Path>> ownFiles = SpringApplication.find(files);
+        matcher = new ComposeServiceMatcher(files, modules, ownFiles.keySet(), options);
         compose = matcher.select(report);
-        modules.forEach(this::readApplication);
+        ownFiles.forEach(this::readApplication);
     }
 
     /// @throws CliException if a file is invalid or too large
@@ -66,7 +68,7 @@ public final class MigrationPlanner {
     }
 
     private void readApplication(Path module, List<Path> ownFiles) {
-        List<Middleware> servers = Middleware.ofDependencies(builds.dependencies(module));
+        List<Middleware> servers = modules.kindsOf(module);
         Map<String, String> variables = new TreeMap<>(options.variables());
         // The profile of Config Server selects its backend.
         if (!options.profiles().isEmpty()
@@ -99,6 +101,9 @@ public final class MigrationPlanner {
     private Migration plan() {
         planDocuments();
         List<MiddlewareClient> clients = planServers();
+        configServers().forEach(server -> BusPlanner.plan(draft, server, applications, clients));
+        planRegistrations(clients);
+        HostPortPlanner.moveUnusedListeners(draft);
         List<ComposeService> replaced = services(service -> !matcher.servers(service).isEmpty());
         HostPortPlanner.plan(draft, applications, services(service -> !replaced.contains(service)));
         RoutePlanner.plan(
@@ -119,12 +124,22 @@ public final class MigrationPlanner {
                             source ->
                                     report.add(
                                             Section.MANUAL,
-                                            "Pass --documents if these exist; the plan lacks their addresses, logins and routes",
+                                            source.equals(ConsulPlanner.UNREAD_KEYS)
+                                                    ? "Copy these to the node if they exist; the plan lacks their addresses, logins and routes"
+                                                    : "Pass --documents if these exist; the plan lacks their addresses, logins and routes",
                                             source));
         }
         MigrationPlan plan = draft.build(options.allowWeakPasswords());
         check(plan);
-        return new Migration(plan, report, draft.routeFiles, draft.movedHostPorts, override);
+        Map<String, String> startSettings = draft.unstorableSettings();
+        startSettings.forEach(
+                (key, value) ->
+                        report.add(
+                                Section.MANUAL,
+                                "With --apply, set these yourself on each node, and restart it. The commands of --out have them",
+                                key + "=" + value));
+        draft.movedHostPorts.forEach((key, port) -> startSettings.put(key, "" + port));
+        return new Migration(plan, report, draft.routeFiles, startSettings, override);
     }
 
     private void planDocuments() {
@@ -143,12 +158,14 @@ public final class MigrationPlanner {
             ServerModulePlanner.plan(
                     draft,
                     server,
+                    modules.kindsOf(server.module()),
                     builds.dependencies(server.module()),
                     !options.documentSources().isEmpty());
         }
         applications.stream()
                 .filter(ConfigServerPlanner::isClient)
                 .forEach(client -> ConfigServerPlanner.loadInto(draft, client));
+        documentFiles.reportMissing();
     }
 
     /// Returns the clients of the replaced servers.
@@ -158,8 +175,7 @@ public final class MigrationPlanner {
         List<MiddlewareClient> configured = List.copyOf(found);
         applications.forEach(
                 application ->
-                        found.addAll(
-                                StarterClientFinder.find(application, builds, configured, draft)));
+                        found.addAll(StarterClientFinder.find(application, configured, draft)));
         List<MiddlewareClient> clients =
                 new ServerInventory(draft, compose, matcher, options.kept()).select(found);
         for (Middleware server : Middleware.values()) {
@@ -197,6 +213,22 @@ public final class MigrationPlanner {
         return clients;
     }
 
+    /// Makes the node register itself for the clients that find a replaced server in a registry.
+    private void planRegistrations(List<MiddlewareClient> clients) {
+        for (SpringApplication application : applications) {
+            for (MiddlewareClient client : clients) {
+                if (!client.isDiscovering() || !client.application().equals(application.name())) {
+                    continue;
+                }
+                if (client.server() == Middleware.SEATA) {
+                    SeataRegistryPlanner.plan(draft, application);
+                } else {
+                    ConfigServerPlanner.planRegistration(draft, application);
+                }
+            }
+        }
+    }
+
     private @Nullable ComposeOverride planCompose(
             List<ComposeService> replaced, List<MiddlewareClient> clients) {
         String names =
@@ -209,7 +241,7 @@ public final class MigrationPlanner {
                         Section.STAYS,
                         "Services that are applications, databases or other servers",
                         service.name());
-                reportUnreadVariables(service);
+                reportUnreadService(service, replaced);
             }
         }
         return replaced.isEmpty()
@@ -235,7 +267,7 @@ public final class MigrationPlanner {
                         .matches(".*(jdk|jre|java|temurin|corretto|maven|gradle).*");
     }
 
-    private void reportUnreadVariables(ComposeService service) {
+    private void reportUnreadService(ComposeService service, List<ComposeService> replaced) {
         if (matcher.isUnknown(service)
                 && runsJava(service)
                 && applications.stream()
@@ -246,9 +278,11 @@ public final class MigrationPlanner {
                     service.name());
             return;
         }
+        if (matcher.module(service) != null || ConsulPlanner.isLoader(service)) {
+            return;
+        }
         for (String name : service.environment().keySet()) {
-            if (name.matches("(?i)(spring|eureka|nacos|redis|rabbit|rocketmq|kafka).*")
-                    && matcher.module(service) == null) {
+            if (name.matches("(?i)(spring|eureka|nacos|redis|rabbit|rocketmq|kafka).*")) {
                 report.add(
                         Section.MANUAL,
                         "Check the addresses and logins of service %s, which matches no module"
@@ -256,6 +290,21 @@ public final class MigrationPlanner {
                         name);
             }
         }
+        Set<String> words = service.words();
+        if (replaced.stream()
+                .flatMap(each -> compose.hostNames(each).stream())
+                .anyMatch(words::contains)) {
+            report.add(
+                    Section.MANUAL,
+                    "Check that these services work with the node. They refer to a replaced server, but their requests and logins are not read",
+                    service.name());
+        }
+    }
+
+    private List<SpringApplication> configServers() {
+        return serverModules.stream()
+                .filter(each -> modules.kindsOf(each.module()).contains(Middleware.CONFIG_SERVER))
+                .toList();
     }
 
     private List<ComposeService> services(Predicate<ComposeService> filter) {
@@ -284,12 +333,7 @@ public final class MigrationPlanner {
                                         "--accept names no question of this plan",
                                         name));
         if (draft.replaced.contains(Middleware.CONFIG_SERVER)
-                && serverModules.stream()
-                        .noneMatch(
-                                each ->
-                                        Middleware.ofDependencies(
-                                                        builds.dependencies(each.module()))
-                                                .contains(Middleware.CONFIG_SERVER))
+                && configServers().isEmpty()
                 && plan.documents().isEmpty()
                 && !plan.settings().containsKey("documents.git.uri")) {
             report.addRisk(
@@ -305,7 +349,7 @@ public final class MigrationPlanner {
                     "Is this the project's directory? It uses no server that Mainstay replaces");
         }
         try {
-            ConfigLoader.resolve(null, plan.settings(), Map.of());
+            ConfigLoader.resolve(null, draft.settings, Map.of());
         } catch (ConfigException invalid) {
             report.add(
                     Section.QUESTIONS,

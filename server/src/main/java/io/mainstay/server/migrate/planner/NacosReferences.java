@@ -107,7 +107,7 @@ final class NacosReferences {
     }
 
     /// Returns the documents with Sentinel's rules.
-    static List<DocumentKey> rules(SpringApplication application) {
+    private static List<DocumentKey> rules(SpringApplication application) {
         return application.environment().children("spring.cloud.sentinel.datasource").stream()
                 .map(
                         source ->
@@ -117,6 +117,27 @@ final class NacosReferences {
                                                 DocumentKey.DEFAULT_GROUP,
                                                 source + ".nacos.group-id"),
                                         application.value(source + ".nacos.data-id")))
+                .toList();
+    }
+
+    /// Returns the document with the settings of Seata's client, if it has them in Nacos.
+    static List<DocumentKey> ofSeata(SpringApplication application) {
+        String prefix = "seata.config.nacos.";
+        if (!application.value("seata.config.type").equalsIgnoreCase("nacos")
+                || application.value("seata.enabled").equalsIgnoreCase("false")) {
+            return List.of();
+        }
+        return List.of(
+                new DocumentKey(
+                        namespace(application.value(prefix + "namespace")),
+                        application.valueOr("SEATA_GROUP", prefix + "group"),
+                        application.valueOr("seata.properties", prefix + "data-id")));
+    }
+
+    /// Returns the documents that Sentinel and Seata read with clients of their own.
+    static List<DocumentKey> ofLibraries(SpringApplication application) {
+        return Stream.concat(rules(application).stream(), ofSeata(application).stream())
+                .filter(key -> !key.name().isEmpty())
                 .toList();
     }
 

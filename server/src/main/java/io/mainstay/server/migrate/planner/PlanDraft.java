@@ -2,7 +2,6 @@ package io.mainstay.server.migrate.planner;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.configuration.api.DocumentKey;
@@ -94,7 +93,7 @@ final class PlanDraft {
 
     /// Moves the setting `name` of a source to the node setting `key`.
     void set(String key, String value, String source, String name) {
-        Check.that(StoredSettings.isStorable(key), "%s cannot be stored", key);
+
         Setting setting = Objects.requireNonNull(catalog.find(key), key);
         if (setting.validate(value).isPresent()) {
             notMoved(source, "%s (%s allows %s)".formatted(name, key, setting.allowedText()));
@@ -102,6 +101,21 @@ final class PlanDraft {
             settings.put(key, setting.normalize(value));
             moved(source, name + " as " + key);
         }
+    }
+
+    /// Sets a node setting to the value that an application needs, unless that is its default.
+    void require(String key, String value, String application) {
+        Setting setting = Objects.requireNonNull(catalog.find(key), key);
+        if (claim(key, value, application) && !value.equals(setting.defaultValue())) {
+            settings.put(key, value);
+        }
+    }
+
+    /// Returns the settings that a plan file cannot have, and that a node therefore gets at its start.
+    SortedMap<String, String> unstorableSettings() {
+        SortedMap<String, String> unstorable = new TreeMap<>(settings);
+        unstorable.keySet().removeIf(StoredSettings::isStorable);
+        return unstorable;
     }
 
     void moved(String source, String name) {
@@ -226,9 +240,11 @@ final class PlanDraft {
         SortedMap<String, String> anonymous = logins.anonymousListeners(replaced);
         anonymous.values().forEach(this::addNamespace);
         namespaces.keySet().forEach(name -> report.add(Section.MOVES, "Namespaces", name));
+        SortedMap<String, String> storable = new TreeMap<>(settings);
+        storable.keySet().removeAll(unstorableSettings().keySet());
         return new MigrationPlan(
                 MigrationPlan.VERSION,
-                settings,
+                storable,
                 allowWeakPasswords,
                 logins.users(),
                 anonymous,

@@ -69,6 +69,9 @@ final class ServerInventory {
     }
 
     private boolean reaches(MiddlewareClient client, ComposeService service) {
+        if (client.isDiscovering()) {
+            return matcher.runningServers(service).contains(client.server());
+        }
         return client.isOnLoopback()
                 ? service.publishedPorts().containsKey(client.port())
                 : compose.hostNames(service).stream().anyMatch(client.host()::equalsIgnoreCase);

@@ -21,16 +21,19 @@ final class ServerModulePlanner {
     static void plan(
             PlanDraft draft,
             SpringApplication server,
+            List<Middleware> kinds,
             List<String> dependencies,
             boolean hasLocalDocuments) {
         String source = draft.files.name(server.module());
-        List<Middleware> kinds = Middleware.ofDependencies(dependencies);
+
         List<String> handled =
                 new ArrayList<>(
                         List.of(
                                 "spring.application.name",
                                 "spring.profiles.active",
                                 "spring.config.import",
+                                "spring.cloud.bus.enabled",
+                                "spring.cloud.bus.destination",
                                 "spring.config.activate.on-profile"));
         if (kinds.contains(Middleware.CONFIG_SERVER)) {
             handled.addAll(ConfigServerPlanner.plan(draft, server, hasLocalDocuments));
@@ -48,7 +51,6 @@ final class ServerModulePlanner {
                     server,
                     !password.isEmpty()
                             || dependencies.stream().anyMatch(id -> id.contains("security")));
-            ConfigServerPlanner.reportBus(draft, server, dependencies);
         }
         for (Middleware kind : kinds) {
             draft.replaced.add(kind);

@@ -134,6 +134,8 @@ final class ServerSettingsMapper {
                     case CONSUL ->
                             "(?s)\\w*(acl|token)\\w*=.+|(hcl|localconfig)=.*(acl|verify_incoming).*";
                     case ETCD -> "(rootpassword(file)?|clientcertauth|authtoken)=(?!false).*";
+                    // Seata's server checks no credentials.
+                    case SEATA -> "";
                     case RABBITMQ -> "(authbackends\\w*|defaultpassfile)=.+";
                     default ->
                             "\\w*(sasl|jaas|auth|password)\\w*=(?!false|no$).+|.*=.*(sasl_|jaas).*";

@@ -1,7 +1,6 @@
 package io.mainstay.server.migrate.planner;
 
 import io.mainstay.common.NamespaceName;
-import io.mainstay.server.migrate.project.BuildModules;
 import io.mainstay.server.migrate.project.MigrationReport;
 import io.mainstay.server.migrate.project.SpringApplication;
 
@@ -42,29 +41,37 @@ final class StarterClientFinder {
                     new Starter(
                             Middleware.ZOOKEEPER,
                             "spring-cloud-starter-zookeeper.*",
-                            "spring.cloud.zookeeper"));
+                            "spring.cloud.zookeeper"),
+                    new Starter(
+                            Middleware.ROCKETMQ,
+                            "spring-cloud-starter-(bus|stream)-rocketmq",
+                            "rocketmq"),
+                    new Starter(
+                            Middleware.SEATA,
+                            "spring-cloud-(starter-)?alibaba-seata|seata-spring-boot-starter",
+                            "seata"));
 
     private StarterClientFinder() {}
 
-    /// @param configured the clients of all applications. Beside those, an unconfigured starter is usually unused
+    /// @param configured the clients of all applications. Beside those, an unconfigured starter is
+    ///     usually unused, so it is only reported
     static List<MiddlewareClient> find(
-            SpringApplication application,
-            BuildModules builds,
-            List<MiddlewareClient> configured,
-            PlanDraft draft) {
-        List<String> artifacts =
-                builds.closure(application.module()).stream()
-                        .flatMap(module -> builds.dependencies(module).stream())
-                        .toList();
+            SpringApplication application, List<MiddlewareClient> configured, PlanDraft draft) {
+
         List<MiddlewareClient> clients = new ArrayList<>();
         for (Starter starter : STARTERS) {
             Middleware server = starter.server();
+            List<String> users =
+                    configured.stream()
+                            .filter(client -> client.server() == server)
+                            .map(MiddlewareClient::application)
+                            .toList();
             if (application.has(starter.prefix())
-                    || artifacts.stream().noneMatch(id -> id.matches(starter.artifactRegex()))
-                    || configured.stream().anyMatch(client -> client.server() == server)) {
+                    || users.contains(application.name())
+                    || !application.hasLibrary(starter.artifactRegex())) {
                 continue;
             }
-            if (application.unreadSources().isEmpty()) {
+            if (users.isEmpty() && application.unreadSources().isEmpty()) {
                 draft.report.add(
                         MigrationReport.Section.MANUAL,
                         "Check that no code sets another address or a login for %s. The plan assumes the defaults, because there is only a starter in"
@@ -74,6 +81,7 @@ final class StarterClientFinder {
                         new MiddlewareClient(
                                 server,
                                 application.name(),
+                                application.launch().isInContainer(),
                                 "localhost",
                                 server.defaultPort,
                                 "",

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One service of a Compose project, merged from its files. Accepts the short and the long syntax of
@@ -201,6 +203,19 @@ public final class ComposeService {
             }
         }
         return words;
+    }
+
+    /// Returns the words of the attributes that may name another service.
+    public Set<String> words() {
+        return Stream.of(
+                        environment.values(),
+                        command(),
+                        mapping("depends_on").keySet(),
+                        mapping("links").keySet(),
+                        mapping("external_links").keySet())
+                .flatMap(Collection::stream)
+                .flatMap(text -> Stream.of(text.split("[^\\w.-]+", -1)))
+                .collect(Collectors.toSet());
     }
 
     /// Returns the container's port for each published port.

@@ -137,6 +137,13 @@ public final class ProjectFiles {
                 .toList();
     }
 
+    /// Returns the source files of a module, without its tests.
+    public List<Path> sources(Path module) {
+        return below(module.resolve("src/main")).stream()
+                .filter(file -> lowerName(file).matches(".*\\.(java|kt|groovy|scala)"))
+                .toList();
+    }
+
     /// Returns whether a path below a directory is a link, unreadable or excluded.
     public boolean hasUnreadBelow(Path directory) {
         return Stream.concat(unread.stream(), excluded.stream())

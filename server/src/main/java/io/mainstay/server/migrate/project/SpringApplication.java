@@ -30,6 +30,7 @@ public final class SpringApplication {
 
     private final Path module;
     private final ApplicationLaunch launch;
+    private final BuildModules builds;
     private final MigrationReport report;
     private final ConfigSource root = new ConfigSource("", "", List.of(), false);
     private final Set<String> unreadSources = new TreeSet<>();
@@ -64,6 +65,7 @@ public final class SpringApplication {
             MigrationReport report) {
         this.module = module;
         this.launch = launch;
+        this.builds = builds;
         this.report = report;
         environment = new SpringEnvironment(List.of(), launch.variables(), null);
         Set<Path> loaded = new ConfigFileLoader(this, files, builds).load();
@@ -199,6 +201,13 @@ public final class SpringApplication {
 
     public Set<String> unreadSources() {
         return unreadSources;
+    }
+
+    /// Returns whether its module, or one that it depends on, declares a matching artifact id.
+    public boolean hasLibrary(String artifactRegex) {
+        return builds.closure(module).stream()
+                .flatMap(each -> builds.dependencies(each).stream())
+                .anyMatch(id -> id.matches(artifactRegex));
     }
 
     public Path module() {
