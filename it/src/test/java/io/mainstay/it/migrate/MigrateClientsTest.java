@@ -93,7 +93,11 @@ class MigrateClientsTest {
         project.write(
                 "compose.yaml",
                 "services: {tx: {image: apache/seata-server, environment: {STORE_DB_PASSWORD: x}}}");
-        assertThat(project.section("manualSteps")).contains("dev/SEATA_GROUP/seata.properties");
+        assertThat(project.section("manualSteps"))
+                .contains("dev/SEATA_GROUP/seata.properties", "service.vgroupMapping.sales");
+
+        project.write("seata/service.vgroupMapping.sales", "west");
+        assertThat(project.startSettings()).containsEntry("seata.registry.cluster", "west");
 
         project.write("seata/seata.properties", "service.vgroupMapping.sales=east");
         assertThat(project.startSettings())
@@ -189,5 +193,39 @@ class MigrateClientsTest {
         assertThat(plan.settings())
                 .containsEntry("spring-config.port", "8091")
                 .containsEntry("seata.port", "8092");
+    }
+
+    @Test
+    void librariesOfAParentBesideTheModuleCount() throws IOException {
+        project.module("edge", "spring.cloud.gateway.routes: [{id: all, uri: 'lb://till'}]");
+        assertThat(project.plan().routes()).hasSize(1);
+
+        project.write(
+                "edge/pom.xml",
+                "<project><parent><artifactId>base</artifactId></parent></project>");
+        project.write(
+                "base/pom.xml",
+                "<project><artifactId>base</artifactId><dependencies><dependency><artifactId>spring-boot-starter-security</artifactId></dependency></dependencies></project>");
+        assertThat(project.section("stays")).contains("spring-boot-starter-security");
+    }
+
+    @Test
+    void fileInTheProjectsDirectoryIsNamed() throws IOException {
+        project.module("till", "spring.data.redis.password: own");
+        project.write("application.yml", "spring.data.redis.password: shared");
+        assertThat(project.section("manualSteps")).contains("--exclude", "application.yml");
+        assertThat(project.plan("--exclude=application.yml").users())
+                .extracting(PlannedUser::password)
+                .containsExactly("own");
+    }
+
+    @Test
+    void copyOfAGitRepositoryIsSaidToEndItsMirror() throws IOException {
+        project.module(
+                "settings",
+                "spring.cloud.config.server.git.uri: https://git.example/settings",
+                "spring-cloud-config-server");
+        project.write("clone/till.yml", "a: 1");
+        assertThat(project.section("notMoved", "--documents=clone")).contains("commits");
     }
 }

@@ -28,6 +28,10 @@ final class ConfigServerPlanner {
             return List.of(PREFIX + "native.search-locations");
         }
         if (hasLocalCopy) {
+            draft.report.add(
+                    Section.NOT_MOVED,
+                    "Later commits to the Git repository, because --documents replaces its mirror, of",
+                    source);
             return List.of();
         }
         if (!server.value(PREFIX + "git.uri").matches("https?://[^{@]+")) {

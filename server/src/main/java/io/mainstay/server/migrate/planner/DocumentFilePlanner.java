@@ -289,15 +289,23 @@ final class DocumentFilePlanner {
 
     /// Reports the missing documents of Sentinel and Seata, which an application's documents may name too.
     void reportMissing() {
-        applications.stream()
-                .flatMap(each -> NacosReferences.ofLibraries(each).stream())
-                .filter(key -> !draft.documents.containsKey(key))
-                .forEach(
-                        key ->
-                                draft.report.add(
-                                        Section.MANUAL,
-                                        "Pass --documents if these exist; without them, Sentinel has no rules, and Seata may not find its transaction group",
-                                        "nacos:" + key));
+        for (SpringApplication application : applications) {
+            for (DocumentKey key : NacosReferences.rules(application)) {
+                if (!draft.documents.containsKey(key)) {
+                    draft.report.add(
+                            Section.MANUAL,
+                            "Pass --documents if these exist; without them, Sentinel has no rules",
+                            "nacos:" + key);
+                }
+            }
+            List<DocumentKey> seata = NacosReferences.ofSeata(application);
+            if (!seata.isEmpty() && seata.stream().noneMatch(draft.documents::containsKey)) {
+                draft.report.add(
+                        Section.MANUAL,
+                        "Pass one document of each pair with --documents. Seata's clients look there for their transaction group",
+                        "nacos:" + seata.getFirst() + " or " + seata.getLast().name());
+            }
+        }
     }
 
     private boolean load(SpringApplication reader, DocumentKey key) {

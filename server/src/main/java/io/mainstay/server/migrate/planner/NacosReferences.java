@@ -107,7 +107,7 @@ final class NacosReferences {
     }
 
     /// Returns the documents with Sentinel's rules.
-    private static List<DocumentKey> rules(SpringApplication application) {
+    static List<DocumentKey> rules(SpringApplication application) {
         return application.environment().children("spring.cloud.sentinel.datasource").stream()
                 .map(
                         source ->
@@ -117,28 +117,40 @@ final class NacosReferences {
                                                 DocumentKey.DEFAULT_GROUP,
                                                 source + ".nacos.group-id"),
                                         application.value(source + ".nacos.data-id")))
+                .filter(key -> !key.name().isEmpty())
                 .toList();
     }
 
-    /// Returns the document with the settings of Seata's client, if it has them in Nacos.
+    /// Returns the documents in which Seata's client looks for its transaction group: that with all its
+    /// settings, and that of the single key, which is the only one before Seata 1.4.2.
     static List<DocumentKey> ofSeata(SpringApplication application) {
         String prefix = "seata.config.nacos.";
         if (!application.value("seata.config.type").equalsIgnoreCase("nacos")
                 || application.value("seata.enabled").equalsIgnoreCase("false")) {
             return List.of();
         }
-        return List.of(
-                new DocumentKey(
-                        namespace(application.value(prefix + "namespace")),
-                        application.valueOr("SEATA_GROUP", prefix + "group"),
-                        application.valueOr("seata.properties", prefix + "data-id")));
+        return Stream.of(
+                        application.valueOr("seata.properties", prefix + "data-id"),
+                        "service.vgroupMapping." + seataGroup(application))
+                .map(
+                        name ->
+                                new DocumentKey(
+                                        namespace(application.value(prefix + "namespace")),
+                                        application.valueOr("SEATA_GROUP", prefix + "group"),
+                                        name))
+                .toList();
+    }
+
+    static String seataGroup(SpringApplication application) {
+        return application.valueOr(
+                "default_tx_group",
+                "seata.tx-service-group",
+                "spring.cloud.alibaba.seata.tx-service-group");
     }
 
     /// Returns the documents that Sentinel and Seata read with clients of their own.
     static List<DocumentKey> ofLibraries(SpringApplication application) {
-        return Stream.concat(rules(application).stream(), ofSeata(application).stream())
-                .filter(key -> !key.name().isEmpty())
-                .toList();
+        return Stream.concat(rules(application).stream(), ofSeata(application).stream()).toList();
     }
 
     static String parameter(String url, String name, String defaultValue) {

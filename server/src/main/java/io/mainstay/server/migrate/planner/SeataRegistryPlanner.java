@@ -1,10 +1,13 @@
 package io.mainstay.server.migrate.planner;
 
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.server.migrate.plan.MigrationPlan.PlannedDocument;
 import io.mainstay.server.migrate.project.MigrationReport.Section;
 import io.mainstay.server.migrate.project.SpringApplication;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Makes the node register itself where an application looks for Seata's server.
@@ -45,20 +48,21 @@ final class SeataRegistryPlanner {
 
     /// Returns the cluster of the application's transaction group. Seata's document overrides its files.
     private static String cluster(PlanDraft draft, SpringApplication application) {
-        String group =
-                application.valueOr(
-                        "default_tx_group",
-                        "seata.tx-service-group",
-                        "spring.cloud.alibaba.seata.tx-service-group");
-        Pattern mapping =
-                Pattern.compile(
-                        "(?m)^\\h*service\\.vgroupMapping\\.%s\\h*=\\h*(\\S+)"
-                                .formatted(Pattern.quote(group)));
-        return NacosReferences.ofSeata(application).stream()
-                .filter(draft.documents::containsKey)
-                .flatMap(key -> mapping.matcher(draft.documents.get(key).content()).results())
-                .map(match -> match.group(1))
-                .findFirst()
-                .orElse(application.valueOr("default", "seata.service.vgroup-mapping." + group));
+        String group = NacosReferences.seataGroup(application);
+        String key = "service.vgroupMapping." + group;
+        Pattern mapping = Pattern.compile("(?m)^\\h*" + Pattern.quote(key) + "\\h*=\\h*(\\S+)");
+        for (DocumentKey each : NacosReferences.ofSeata(application)) {
+            if (draft.documents.get(each) instanceof PlannedDocument document) {
+                Matcher line =
+                        mapping.matcher(
+                                each.name().equals(key)
+                                        ? key + "=" + document.content()
+                                        : document.content());
+                if (line.find()) {
+                    return line.group(1);
+                }
+            }
+        }
+        return application.valueOr("default", "seata.service.vgroup-mapping." + group);
     }
 }

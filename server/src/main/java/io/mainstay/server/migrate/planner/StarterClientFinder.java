@@ -28,15 +28,15 @@ final class StarterClientFinder {
                             "spring.cloud.consul"),
                     new Starter(
                             Middleware.REDIS,
-                            "spring-boot-starter-data-redis(-reactive)?",
+                            "spring-boot-starter-data-redis(-reactive)?|redisson-spring-boot-starter",
                             "spring.data.redis"),
                     new Starter(
                             Middleware.RABBITMQ,
-                            "spring-(boot-starter-amqp|cloud-starter-(bus-amqp|stream-rabbit))",
+                            "spring-(boot-starter-amqp|cloud-starter-(bus-amqp|stream-rabbit)|cloud-stream-binder-rabbit)",
                             "spring.rabbitmq"),
                     new Starter(
                             Middleware.KAFKA,
-                            "spring-(boot-starter-|cloud-starter-(bus|stream)-)?kafka",
+                            "spring-(boot-starter-|cloud-starter-(bus|stream)-|cloud-stream-binder-)?kafka",
                             "spring.kafka"),
                     new Starter(
                             Middleware.ZOOKEEPER,
@@ -44,7 +44,7 @@ final class StarterClientFinder {
                             "spring.cloud.zookeeper"),
                     new Starter(
                             Middleware.ROCKETMQ,
-                            "spring-cloud-starter-(bus|stream)-rocketmq",
+                            "spring-cloud-starter-(bus|stream)-rocketmq|rocketmq-spring-boot-starter",
                             "rocketmq"),
                     new Starter(
                             Middleware.SEATA,

@@ -22,17 +22,22 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /// Reads the Maven and Gradle files of a project for their dependencies and properties. It runs no
-/// build, and takes the build of an enclosing directory for a module's parent.
+/// build, and takes both its declared parent and the builds of enclosing directories for a module's parents.
 public final class BuildModules {
     private static final Pattern GRADLE_DEPENDENCY =
             Pattern.compile(
                     "['\"][\\w.-]+:([\\w.-]+)[:'\"]|['\"][\\w:.-]*:([\\w.-]+)['\"]|\\b(?:libs|projects)\\.([\\w.]+)");
+    private static final String PARENT = "project.parent.artifactId";
     private static final Pattern MAVEN_REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)}");
     private static final Pattern MAVEN_TOKEN = Pattern.compile("@([\\w.-]+)@");
 
+    /// @param parent an artifact id; empty for none
     /// @param dependencies artifact ids
     private record Build(
-            String artifact, Set<String> dependencies, Map<String, String> properties) {}
+            String artifact,
+            String parent,
+            Set<String> dependencies,
+            Map<String, String> properties) {}
 
     private final ProjectFiles files;
     private final List<String> profiles;
@@ -65,6 +70,7 @@ public final class BuildModules {
         }
         return new Build(
                 String.valueOf(ProjectFiles.directoryOf(file).getFileName()),
+                "",
                 dependencies,
                 Map.of());
     }
@@ -81,6 +87,8 @@ public final class BuildModules {
                     if (path.matches("/project/(artifactId|name|version)")) {
                         properties.put(name, text);
                         properties.put("project." + name, text);
+                    } else if (path.equals("/project/parent/artifactId")) {
+                        properties.put(PARENT, text);
                     } else if (path.startsWith("/project/properties/")) {
                         properties.put(name, text);
                     } else if (path.matches(
@@ -102,7 +110,11 @@ public final class BuildModules {
                                 ? isSelected
                                 : each -> Boolean.parseBoolean(each.get("activeByDefault")))
                 .forEach(properties::putAll);
-        return new Build(properties.getOrDefault("artifactId", ""), dependencies, properties);
+        return new Build(
+                properties.getOrDefault("artifactId", ""),
+                properties.getOrDefault(PARENT, ""),
+                dependencies,
+                properties);
     }
 
     /// Reports the path and the text of each element at its end. Reads no DTD or external entity.
@@ -137,10 +149,28 @@ public final class BuildModules {
         }
     }
 
+    /// Returns the builds of a module and its parents, the module's own last.
     private Stream<Build> lineage(Path module) {
-        return builds.entrySet().stream()
-                .filter(build -> module.startsWith(build.getKey()))
-                .map(Map.Entry::getValue);
+        List<Build> lineage = new ArrayList<>();
+        builds.forEach(
+                (directory, build) -> {
+                    if (module.startsWith(directory)) {
+                        lineage.add(build);
+                    }
+                });
+        for (int i = lineage.size() - 1; i >= 0; i--) {
+            String parent = lineage.get(i).parent();
+            if (!parent.isEmpty()
+                    && lineage.stream().noneMatch(build -> build.artifact().equals(parent))) {
+                List<Build> named =
+                        builds.values().stream()
+                                .filter(build -> build.artifact().equals(parent))
+                                .toList();
+                lineage.addAll(i, named);
+                i += named.size();
+            }
+        }
+        return lineage.stream();
     }
 
     /// Returns the artifact ids that a module and its parents declare as dependencies.

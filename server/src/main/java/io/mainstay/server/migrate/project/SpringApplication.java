@@ -75,6 +75,19 @@ public final class SpringApplication {
                 report.add(Section.NOT_MOVED, INACTIVE_PROFILES, profile);
             }
         }
+        if (!launch.isInContainer()) {
+            loaded.stream()
+                    .filter(
+                            file ->
+                                    !file.startsWith(module)
+                                            && !files.name(file).contains("src/main/"))
+                    .forEach(
+                            file ->
+                                    report.add(
+                                            Section.MANUAL,
+                                            "The plan assumes that the applications run in the project's directory, and so read these files. Otherwise pass --exclude with",
+                                            files.name(file)));
+        }
         launch.mounts().keySet().stream()
                 .filter(path -> path.startsWith(files.root()))
                 .flatMap(path -> files.below(path).stream())
