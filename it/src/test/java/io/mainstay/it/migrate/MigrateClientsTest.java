@@ -46,11 +46,10 @@ class MigrateClientsTest {
         project.module("till", "spring.rabbitmq.host: localhost", BUS_AMQP);
         project.write(
                 "compose.yaml", "services: {queues: {image: rabbitmq, ports: ['5672:5672']}}");
-        assertThat(project.startSettings()).containsEntry(BUS_DESTINATION, "changes");
-        assertThat(project.override()).contains("changes");
+        assertThat(project.plan().settings()).containsEntry(BUS_DESTINATION, "changes");
 
         project.module("till", "spring.application.name: till", "spring-cloud-starter-bus-kafka");
-        assertThat(project.startSettings()).containsEntry(BUS_DESTINATION, "changes");
+        assertThat(project.plan().settings()).containsEntry(BUS_DESTINATION, "changes");
     }
 
     @Test
@@ -60,7 +59,7 @@ class MigrateClientsTest {
 
         project.module("till", "spring.rabbitmq.virtual-host: shop", BUS_AMQP);
         assertThat(project.section("questions")).contains("no-bus-refresh", "till");
-        assertThat(project.startSettings("--accept=no-bus-refresh"))
+        assertThat(project.plan("--accept=no-bus-refresh").settings())
                 .doesNotContainKey(BUS_DESTINATION);
 
         project.module("till", "spring.rabbitmq.host: queues", BUS_AMQP);
@@ -76,9 +75,8 @@ class MigrateClientsTest {
         addConfigServer("", "spring-cloud-starter-netflix-eureka-client");
         project.module(
                 "till", "spring.cloud.config.discovery: {enabled: true, service-id: settings}");
-        assertThat(project.startSettings())
-                .containsEntry("spring-config.service", "settings")
-                .containsEntry("spring-config.advertised-host", "127.0.0.1");
+        assertThat(project.plan().settings()).containsEntry("spring-config.service", "settings");
+        assertThat(project.tryPlan().out()).contains("-X spring-config.advertised-host=127.0.0.1");
         assertThat(project.section("addresses")).doesNotContain("localhost:8888");
 
         project.write(
@@ -97,10 +95,10 @@ class MigrateClientsTest {
                 .contains("dev/SEATA_GROUP/seata.properties", "service.vgroupMapping.sales");
 
         project.write("seata/service.vgroupMapping.sales", "west");
-        assertThat(project.startSettings()).containsEntry("seata.registry.cluster", "west");
+        assertThat(project.plan().settings()).containsEntry("seata.registry.cluster", "west");
 
         project.write("seata/seata.properties", "service.vgroupMapping.sales=east");
-        assertThat(project.startSettings())
+        assertThat(project.plan().settings())
                 .containsEntry("seata.registry.types", "nacos")
                 .containsEntry("seata.registry.cluster", "east")
                 .containsEntry("seata.registry.nacos-service", "TX@@seata-server")
@@ -108,7 +106,7 @@ class MigrateClientsTest {
         assertThat(project.plan().anonymousListeners()).containsKey("seata");
         assertThat(project.override())
                 .contains("MAINSTAY_SEATA_ADVERTISED_HOST: \"127.0.0.1\"", "127.0.0.1:8091:8091");
-        assertThat(project.startSettings("--keep=tx")).doesNotContainKey("seata.registry.types");
+        assertThat(project.plan("--keep=tx").settings()).doesNotContainKey("seata.registry.types");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
@@ -63,6 +64,55 @@ class MigrateSettingsTest {
             cluster.stop(3);
             assertThat(store(cluster.node(1), "", "spring-config.enabled", "true"))
                     .containsExactlyInAnyOrder("UNCHANGED", "UNCHANGED", "FAILED");
+        }
+    }
+
+    @Test
+    void busAndRegistrationsAreStoredAndWorkAfterARestart() throws Exception {
+        ShopProject project = new ShopProject(directory.resolve("project"));
+        String bus = "spring-cloud-starter-bus-amqp";
+        project.module(
+                "settings", "spring.profiles.active: native", "spring-cloud-config-server", bus);
+        project.write("settings/src/main/resources/config/till.yml", "a: 1");
+        project.module(
+                "till",
+                """
+                spring.rabbitmq.host: localhost
+                spring.cloud.config.discovery: {enabled: true, service-id: settings}
+                seata:
+                  tx-service-group: sales
+                  service.vgroup-mapping.sales: east
+                  registry: {type: eureka, eureka.service-url: 'http://localhost:8761/eureka'}
+                """,
+                bus);
+        String[] own = {"spring-config.port=0", "spring-config.advertised-host=127.0.0.1"};
+        try (EmbeddedNode node = EmbeddedNode.start(directory, own)) {
+            CliRunner.Result result = project.migrate("--server=" + node.httpUrl(), "--apply");
+            assertThat(result.exitCode()).as(result.toString()).isEqualTo(ExitCode.CONFLICT);
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    admin(node)
+                                            .get("/overview")
+                                            .toString()
+                                            .contains("settings-pending"));
+            assertThatThrownBy(() -> store(node, "", "spring-config.advertised-host", "a"))
+                    .hasMessageContaining("spring-config.advertised-host");
+            assertThat(store(node, "?overwrite=true", "seata.registry.types", "other"))
+                    .containsExactly("FAILED");
+        }
+        try (EmbeddedNode node = EmbeddedNode.start(directory, own)) {
+            CliRunner.Result result = project.migrate("--server=" + node.httpUrl(), "--apply");
+            assertThat(result.exitCode()).as(result.toString()).isZero();
+            assertThat(store(node, "", "spring-config.bus-destination", "springCloudBus"))
+                    .containsExactly("UNCHANGED");
+            for (String service : List.of("SETTINGS", "EAST")) {
+                await().atMost(TIMEOUT)
+                        .until(
+                                () ->
+                                        TestHttp.get(node.eurekaUrl() + "apps/" + service).status()
+                                                == 200);
+            }
         }
     }
 

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,18 +64,6 @@ record ShopProject(Path root) {
             throw new AssertionError(result);
         }
         return PlanFile.read(planFile());
-    }
-
-    /// Returns the settings of the plan, and those of the printed start command.
-    Map<String, String> startSettings(String... options) throws IOException {
-        Map<String, String> settings = new TreeMap<>(plan(options).settings());
-        tryPlan(options)
-                .out()
-                .lines()
-                .filter(line -> line.contains("mainstay start"))
-                .flatMap(line -> Pattern.compile("-X (\\S+)=(\\S+)").matcher(line).results())
-                .forEach(option -> settings.put(option.group(1), option.group(2)));
-        return settings;
     }
 
     /// Writes the plan, and returns its Compose override.

@@ -26,6 +26,8 @@ public final class StoredSettings {
                             "(nacos|eureka|spring-config|redis|amqp|rabbitmq|kafka)\\.(port|enabled)",
                             "(rocketmq|rocketmq-broker|zookeeper|openwire|seata)\\.(port|enabled)",
                             "documents\\.git\\.(uri|username|password|default-label|labels|search-paths)",
+                            "spring-config\\.(bus-destination|service)",
+                            "seata\\.registry\\.(types|cluster|nacos-service|nacos-namespace)",
                             "(consul|etcd)\\.(port|enabled)",
                             "consul\\.datacenter",
                             "redis\\.max-connections",
