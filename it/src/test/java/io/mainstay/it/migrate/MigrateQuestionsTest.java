@@ -9,6 +9,9 @@ import io.mainstay.server.migrate.plan.MigrationPlan.PlannedUser;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,9 +64,154 @@ class MigrateQuestionsTest {
 
     @Test
     void filesOfACacheAndAStoreContradictEachOther() throws IOException {
-        project.write("redis-cache.conf", "maxmemory-policy allkeys-lru");
-        project.write("redis-store.conf", "appendonly yes");
-        assertThat(project.section("questions")).contains("redis-cache.conf", "redis-store.conf");
+        project.write("redis-cache.conf", "maxmemory 4mb\nmaxmemory-policy allkeys-lru");
+        for (String store : List.of("appendonly yes", "maxmemory-policy allkeys-lru")) {
+            project.write("redis-store.conf", store);
+            assertThat(project.section("questions"))
+                    .contains("redis-cache.conf", "redis-store.conf");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "--maxmemory 0",
+                "--maxmemory 0mb",
+                "--maxmemory 4mb --replicaof primary 6379"
+            })
+    void policyThatNeverEvictedDoesNotMove(String arguments) throws IOException {
+        project.write(
+                "compose.yaml",
+                "services: {redis: {image: redis, command: '--maxmemory-policy allkeys-lru %s'}}"
+                        .formatted(arguments));
+        assertThat(project.plan().redisEviction()).isEmpty();
+        assertThat(project.section("notMoved")).contains("maxmemory-policy");
+    }
+
+    @Test
+    void flagsInValkeysVariableMove() throws IOException {
+        project.write(
+                "compose.yaml",
+                "services: {cache: {image: valkey/valkey, environment: {VALKEY_EXTRA_FLAGS: '--requirepass live'}}}");
+        assertThat(project.plan().users())
+                .extracting(PlannedUser::password)
+                .containsExactly("live");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    rabbitmq | RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS | -rabbit auth_backends [rabbit_auth_backend_ldap] | amqp
+                    rabbitmq | RABBITMQ_SERVER_START_ARGS | -rabbit default_pass <<"x">> | amqp
+                    nacos/nacos-server | JAVA_OPT | -Xmx1g -Dnacos.core.auth.enabled=true | nacos
+                    nacos/nacos-server | SPRING_APPLICATION_JSON | {"nacos.core.auth.enabled":true} | nacos
+                    zookeeper | ZOO_CFG_EXTRA | sessionRequireClientSASLAuth=true | zookeeper
+                    zookeeper | SERVER_JVMFLAGS | -Dzookeeper.superUser=ann |
+                    apache/kafka | EXTRA_ARGS | --override log.cleaner.enable=false |
+                    apache/rocketmq | JAVA_OPT_EXT | -Drocketmq.acl.plain.file=/a.yml |
+                    consul | CONSUL_LOCAL_CONFIG | {"encrypt":"k"} |
+                    apache/kafka | KAFKA_OPTS | ${OPTIONS} |
+                    """)
+    void riskySettingWithinAVariableIsAQuestion(
+            String image, String variable, String value, String guardedListener)
+            throws IOException {
+        project.write(
+                "compose.yaml",
+                "services: {server: {image: %s, environment: {%s: '%s'}}}"
+                        .formatted(image, variable, value));
+        assertThat(project.section("questions")).contains(variable);
+        MigrationPlan accepted = project.plan("--accept=" + variable);
+        if (guardedListener != null) {
+            assertThat(accepted.anonymousListeners()).doesNotContainKey(guardedListener);
+        }
+    }
+
+    @Test
+    void everyConfigurationFragmentOfConsulCounts() throws IOException {
+        project.write(
+                "compose.yaml",
+                "services: {consul: {image: consul, command: [agent, -hcl, 'acl { enabled = true }', -hcl, 'ui = true']}}");
+        assertThat(project.section("questions")).contains("hcl");
+    }
+
+    @Test
+    void tuningWithinAVariableIsNoQuestion() throws IOException {
+        project.write(
+                "compose.yaml",
+                """
+                services:
+                  queues:
+                    image: rabbitmq
+                    environment: {RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "+S 2 -rabbit disk_free_limit 1000"}
+                  broker:
+                    image: apache/rocketmq
+                    environment: {JAVA_OPT_EXT: "-Duser.home=/home/user -Xmx1g -XX:+UseCMSCompactAtFullCollection"}
+                  nacos:
+                    image: nacos/nacos-server
+                    environment: {JAVA_OPT: "-Dnacos.core.auth.enabled=false -Dcom.sun.management.jmxremote.authenticate=true"}
+                """);
+        assertThat(project.plan().anonymousListeners()).containsKeys("amqp", "rocketmq", "nacos");
+    }
+
+    @Test
+    void argumentsWithoutAValueAreAQuestion() throws IOException {
+        project.write(
+                "compose.yaml",
+                "services: {redis: {image: redis, command: 'redis-server ${FLAGS}'}}");
+        assertThat(project.section("questions")).contains("FLAGS");
+        assertThat(project.plan("--set=FLAGS=--maxmemory 1kb").redisMaxBytes()).isEqualTo(1024);
+    }
+
+    @Test
+    void composeFileWithoutServersGivesTheVariablesOfItsApplications() throws IOException {
+        project.module("a", "spring.data.redis.host: development");
+        project.write(
+                "compose.yaml",
+                "services: {a: {build: a, environment: {SPRING_DATA_REDIS_HOST: production, SPRING_DATA_REDIS_PASSWORD: live}}}");
+        assertThat(project.plan().users())
+                .extracting(PlannedUser::password)
+                .containsExactly("live");
+        assertThat(project.section("addresses"))
+                .contains("production")
+                .doesNotContain("development");
+    }
+
+    @Test
+    void onlyServerOfAComposeFileMayHaveAnUnknownImage() throws IOException {
+        project.module("a", "spring.kafka.bootstrap-servers: 'kafka:9092'");
+        project.write("compose.yaml", "services: {a: {build: a}, kafka: {image: acme/events}}");
+        assertThat(project.section("questions")).contains("--service kafka=kafka");
+
+        project.write(
+                "compose.yaml",
+                """
+                services:
+                  a: {build: a, environment: {SPRING_KAFKA_BOOTSTRAP_SERVERS: "events:9092"}}
+                  events: {image: redpandadata/redpanda, command: "redpanda start --set redpanda.log_retention_ms=-1 --set redpanda.rack=a"}
+                """);
+        assertThat(project.section("questions")).contains("--service events=kafka");
+        assertThat(project.section("questions", "--service=events=kafka"))
+                .contains("log_retention_ms");
+    }
+
+    @Test
+    void unreadComposeFileWithFurtherApplicationsOrServersIsAQuestion() throws IOException {
+        project.module("a", "spring.data.redis.host: redis");
+        project.write("compose.yaml", "services: {redis: {image: redis}}");
+        project.write("a/compose.yaml", "services: {a: {build: .}}");
+        project.write("events/compose.yaml", "services: {kafka: {image: apache/kafka}}");
+        project.write(
+                "spare/compose.yaml", "services: {cache: {image: redis}, db: {image: mysql}}");
+        project.write("chart/values.yaml", "services:\n  - name: a\n    image: a\n");
+        assertThat(project.section("questions"))
+                .contains("a/compose.yaml", "events/compose.yaml")
+                .doesNotContain("spare", "chart");
+        assertThat(project.section("questions", "--compose=compose.yaml")).isEqualTo("[]");
+        assertThat(project.section("questions", "--accept=a/compose.yaml,events/compose.yaml"))
+                .isEqualTo("[]");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mainstay.server.migrate.planner;
 
+import io.mainstay.cli.CliException;
 import io.mainstay.server.migrate.project.ApplicationLaunch;
 import io.mainstay.server.migrate.project.ComposeProject;
 import io.mainstay.server.migrate.project.ComposeService;
@@ -20,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,6 +33,7 @@ final class ComposeServiceMatcher {
     private final ServerModules serverModules;
     private final Set<Path> modules;
     private final MigrationOptions options;
+    private final Map<Path, List<ComposeService>> servicesByFile = new HashMap<>();
 
     ComposeServiceMatcher(
             ProjectFiles files,
@@ -45,13 +46,9 @@ final class ComposeServiceMatcher {
         this.options = options;
     }
 
-    /// Reads the given files. Without any, reads the file that has the most kinds of servers, its
-    /// override file, and the files beside it that only add services.
+    /// Reads the given files. Without any, reads the file that has the most kinds of servers, even if
+    /// that is none, its override file, and the files beside it that only add services.
     ComposeProject select(MigrationReport report) {
-        List<Path> chosen =
-                options.composeFiles().stream()
-                        .map(file -> files.root().resolve(file).normalize())
-                        .toList();
         List<Path> candidates = files.named("(.*docker-)?compose([._-].*)?\\.ya?ml");
         if (candidates.isEmpty()) {
             // JHipster's file with the application and its servers.
@@ -65,28 +62,57 @@ final class ComposeServiceMatcher {
         }
         List<Path> byContent =
                 files.named(".*\\.ya?ml").stream().filter(this::hasServices).toList();
-        if (chosen.isEmpty()) {
-            chosen = choose(candidates, options.variables());
-        }
-        if (chosen.isEmpty()) {
-            chosen = choose(byContent, options.variables());
-        }
-        for (Path file : Stream.concat(candidates.stream(), byContent.stream()).toList()) {
-            if (!chosen.contains(file)) {
-                report.add(
-                        Section.NOT_MOVED, "Other Compose files (see --compose)", files.name(file));
-            }
-        }
+        List<Path> all = Stream.concat(candidates.stream(), byContent.stream()).distinct().toList();
+        List<Path> chosen =
+                options.composeFiles().isEmpty()
+                        ? choose(
+                                candidates.stream().anyMatch(file -> countServerKinds(file) > 0)
+                                        ? candidates
+                                        : all)
+                        : options.composeFiles().stream()
+                                .map(file -> files.root().resolve(file).normalize())
+                                .toList();
         ComposeProject compose =
                 chosen.isEmpty()
                         ? ComposeProject.NONE
                         : ComposeProject.read(files, chosen, options.variables(), report);
+        all.stream()
+                .filter(file -> !chosen.contains(file))
+                .forEach(file -> reportUnread(file, compose, report));
         for (String name : options.serviceRoles().keySet()) {
             if (compose.services().stream().noneMatch(service -> service.name().equals(name))) {
                 report.add(Section.QUESTIONS, "--service names no Compose service", name);
             }
         }
         return compose;
+    }
+
+    /// Asks about a file that starts a module or a kind of server that the selected files lack.
+    private void reportUnread(Path file, ComposeProject selected, MigrationReport report) {
+        if (options.composeFiles().isEmpty() && hasFurtherRoles(file, selected)) {
+            report.addRisk(
+                    "These Compose files are not read, but start further applications or servers, whose addresses, passwords and settings the plan lacks. Select the files that you use with --compose",
+                    files.name(file));
+        } else {
+            report.add(Section.NOT_MOVED, "Other Compose files (see --compose)", files.name(file));
+        }
+    }
+
+    private boolean hasFurtherRoles(Path file, ComposeProject selected) {
+        List<String> covered = selected.services().stream().flatMap(this::roles).toList();
+        try {
+            return !servicesOf(file).flatMap(this::roles).allMatch(covered::contains);
+        } catch (CliException _) {
+            // A template, or a file of another tool that only looks like Compose's.
+            return false;
+        }
+    }
+
+    /// Returns the kinds of servers that a service may run, and the directory of its module.
+    private Stream<String> roles(ComposeService service) {
+        return Stream.concat(
+                possibleServers(service).map(Middleware::optionName),
+                Stream.ofNullable(module(service)).map(Path::toString));
     }
 
     /// Recognizes a Compose file of another name, such as `infra.yml`.
@@ -102,27 +128,25 @@ final class ComposeServiceMatcher {
         return SERVICES.matcher(text).find() && IMAGE.matcher(text).find();
     }
 
-    private List<Path> choose(List<Path> candidates, Map<String, String> variables) {
-        Map<Path, List<ComposeService>> services = new HashMap<>();
-        candidates.forEach(
-                file ->
-                        services.put(
-                                file,
-                                ComposeProject.read(
-                                                files,
-                                                List.of(file),
-                                                variables,
-                                                new MigrationReport(Set.of()))
-                                        .services()));
-        Function<Path, Stream<ComposeService>> servicesOf =
-                file -> services.getOrDefault(file, List.of()).stream();
-        Function<Path, Long> kinds =
-                file -> servicesOf.apply(file).flatMap(this::possibleServers).distinct().count();
+    /// Returns the services of one file.
+    private Stream<ComposeService> servicesOf(Path file) {
+        return servicesByFile.computeIfAbsent(file, this::readServices).stream();
+    }
+
+    private List<ComposeService> readServices(Path file) {
+        MigrationReport discarded = new MigrationReport(Set.of());
+        return ComposeProject.read(files, List.of(file), options.variables(), discarded).services();
+    }
+
+    private long countServerKinds(Path file) {
+        return servicesOf(file).flatMap(this::possibleServers).distinct().count();
+    }
+
+    private List<Path> choose(List<Path> candidates) {
         Path best =
                 candidates.stream()
-                        .filter(file -> kinds.apply(file) > 0)
                         .min(
-                                Comparator.comparing(kinds)
+                                Comparator.comparing(this::countServerKinds)
                                         .reversed()
                                         .thenComparing(Path::getNameCount)
                                         .thenComparing(file -> file.toString().length()))
@@ -144,8 +168,8 @@ final class ComposeServiceMatcher {
         }
         for (Path file : siblings) {
             List<String> names =
-                    chosen.stream().flatMap(servicesOf).map(ComposeService::name).toList();
-            if (servicesOf.apply(file).noneMatch(service -> names.contains(service.name()))) {
+                    chosen.stream().flatMap(this::servicesOf).map(ComposeService::name).toList();
+            if (servicesOf(file).noneMatch(service -> names.contains(service.name()))) {
                 chosen.add(file);
             }
         }

@@ -69,10 +69,9 @@ final class ServerSettingsCollector {
                 collector.readFile(file);
                 if (server == Middleware.REDIS && !draft.merged.contains(server)) {
                     // The files may belong to separate servers, of which only one evicts.
-                    ServerSetting policy = collector.settings.get("maxmemorypolicy");
                     draft.claim(
                             "whether Redis evicts",
-                            policy != null && !policy.value().equalsIgnoreCase("noeviction"),
+                            ServerSettingsMapper.isEvicting(collector.settings),
                             draft.files.name(file));
                 }
                 ServerSettingsMapper.map(draft, server, draft.files.name(file), collector.settings);
@@ -110,7 +109,7 @@ final class ServerSettingsCollector {
         return found;
     }
 
-    /// That image takes no settings from variables.
+    /// That image takes no settings from variables. Valkey's takes only `VALKEY_EXTRA_FLAGS`.
     private boolean isOfficialRedis(ComposeService service) {
         String base = service.dockerfile(draft.files).baseImage();
         String image = base.isEmpty() ? service.image() : base;
@@ -204,7 +203,7 @@ final class ServerSettingsCollector {
                 (name, value) -> {
                     if (server != Middleware.REDIS) {
                         put(source, name, value);
-                    } else if (isOfficialRedis(service)) {
+                    } else if (isOfficialRedis(service) && !name.equals("VALKEY_EXTRA_FLAGS")) {
                         draft.notMoved(source, name);
                     } else if (name.endsWith("_EXTRA_FLAGS") || name.equals("REDIS_ARGS")) {
                         words.addAll(ShellWords.split(value));
@@ -228,9 +227,14 @@ final class ServerSettingsCollector {
                         source,
                         word.replaceAll("^--|^-D|=.*", ""),
                         word.substring(word.indexOf('=') + 1));
-            } else if (word.startsWith("--") && !word.equals("--override")) {
+            } else if (word.startsWith("--") && !word.matches("--(override|set)")) {
                 boolean hasValue = i + 1 < words.size() && !words.get(i + 1).startsWith("--");
                 put(source, word.substring(2), hasValue ? words.get(++i) : "");
+            } else if (!ComposeVariables.isResolved(word)) {
+                draft.report.addRisk(
+                        "The arguments of %s have variables without a value, which may hold any setting. Pass --set NAME=VALUE"
+                                .formatted(source),
+                        ComposeVariables.firstUnset(word));
             }
         }
     }
@@ -242,7 +246,12 @@ final class ServerSettingsCollector {
                                 "^(kafka_cfg|kafka|rabbitmq|redis|valkey|zookeeper|zoo|seata|consul|etcd)_",
                                 "")
                         .replaceAll("[^a-z0-9]", "");
-        settings.put(key, new ServerSetting(source, name, value));
+        // Consul combines the fragments of all its -hcl options.
+        String earlier =
+                key.equals("hcl") && settings.get(key) instanceof ServerSetting fragment
+                        ? fragment.value() + "\n"
+                        : "";
+        settings.put(key, new ServerSetting(source, name, earlier + value));
     }
 
     private void reportUnread(String name) {

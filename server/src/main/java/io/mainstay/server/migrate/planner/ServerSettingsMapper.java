@@ -45,7 +45,9 @@ final class ServerSettingsMapper {
     private void map(String source) {
         remaining.forEach(
                 (name, setting) -> {
-                    if (requiresLogin(name + "=" + setting.value().toLowerCase(Locale.ROOT))) {
+                    if (requiresLogin(name + "=" + setting.value().toLowerCase(Locale.ROOT))
+                            || SettingRisks.nestedRisks(name, setting.value()).stream()
+                                    .anyMatch(this::requiresLogin)) {
                         draft.logins.requireLogin(server);
                     }
                 });
@@ -136,7 +138,8 @@ final class ServerSettingsMapper {
                     case ETCD -> "(rootpassword(file)?|clientcertauth|authtoken)=(?!false).*";
                     // Seata's server checks no credentials.
                     case SEATA -> "";
-                    case RABBITMQ -> "(authbackends\\w*|defaultpassfile)=.+";
+                    case RABBITMQ ->
+                            "(authbackends\\w*|defaultpassfile)=.+|defaultpass=(?!guest$).+";
                     default ->
                             "\\w*(sasl|jaas|auth|password)\\w*=(?!false|no$).+|.*=.*(sasl_|jaas).*";
                 });
@@ -150,12 +153,14 @@ final class ServerSettingsMapper {
                 draft.moved(password.source(), password.name());
             }
         }
-        for (String name : List.of("maxmemory", "maxmemorypolicy")) {
+        if (draft.merged.contains(server)) {
             // The limit of a cache would evict the keys of the other servers.
-            if (draft.merged.contains(server)
-                    && remaining.remove(name) instanceof ServerSetting setting) {
-                draft.notMoved(setting.source(), setting.name() + " (merged servers do not evict)");
-            }
+            drop("merged servers do not evict", "maxmemory", "maxmemorypolicy");
+        } else if (remaining.containsKey("replicaof") || remaining.containsKey("slaveof")) {
+            drop("replicas do not evict", "maxmemory", "maxmemorypolicy");
+        } else if (!hasMemoryLimit(remaining)) {
+            // A node always has a limit, at which the policy would begin to evict.
+            drop("Redis does not evict without maxmemory", "maxmemorypolicy");
         }
         if (take("maxmemory") instanceof ServerSetting limit) {
             mapRedisLimit(limit);
@@ -179,9 +184,26 @@ final class ServerSettingsMapper {
                 draft.moved(events.source(), events.name());
             }
         }
-        for (String name : List.of("appendonly", "appendfsync", "save")) {
+        drop("writes are always durable", "appendonly", "appendfsync", "save");
+    }
+
+    /// Returns whether a Redis server with these settings evicts keys.
+    static boolean isEvicting(Map<String, ServerSetting> settings) {
+        return hasMemoryLimit(settings)
+                && settings.get("maxmemorypolicy") instanceof ServerSetting policy
+                && !policy.value().equalsIgnoreCase("noeviction");
+    }
+
+    private static boolean hasMemoryLimit(Map<String, ServerSetting> settings) {
+        return settings.get("maxmemory") instanceof ServerSetting limit
+                && !limit.value().matches("(?i)0+[kmg]?b?");
+    }
+
+    /// Lists settings as not moved, for a reason that needs no question.
+    private void drop(String reason, String... names) {
+        for (String name : names) {
             if (remaining.remove(name) instanceof ServerSetting setting) {
-                draft.notMoved(setting.source(), setting.name() + " (writes are always durable)");
+                draft.notMoved(setting.source(), setting.name() + " (" + reason + ")");
             }
         }
     }
