@@ -21,7 +21,8 @@ public record TargetUrl(
         String scheme, String host, int port, String path, boolean operatorDefined) {
 
     private static final Pattern GROUPED =
-            Pattern.compile("(?i)lb:(\\w+:)?//[\\w.:-]+@@[^@/?]+([/?].*)?");
+            Pattern.compile("(?i)lb:(\\w+:)?//[^@/?]*@@[^@/?]+([/?].*)?");
+    private static final String DEFAULT_GROUP = "DEFAULT_GROUP@@";
 
     public static TargetUrl of(String text, boolean operatorDefined) throws BadClauseException {
         String rest = text.strip();
@@ -101,8 +102,12 @@ public record TargetUrl(
             }
             number = Integer.parseInt(digits);
         }
-        if (host.isEmpty()) {
+        if (host.isEmpty() || host.startsWith("@@")) {
             throw invalid(text);
+        }
+        // The registry has the services of Nacos's default group under their plain names.
+        if (host.startsWith(DEFAULT_GROUP)) {
+            host = host.substring(DEFAULT_GROUP.length());
         }
         String query = uri.getRawQuery();
         String path = uri.getRawPath() == null ? "" : uri.getRawPath();

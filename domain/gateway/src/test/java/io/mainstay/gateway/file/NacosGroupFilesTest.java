@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.plan.RouteDefinition;
 
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,17 @@ class NacosGroupFilesTest {
         assertThat(read(ROUTES + "spring.cloud.nacos.discovery.group: retail").plan().routes())
                 .extracting(RouteDefinition::uri)
                 .containsExactly("lb://retail@@stock", "lb:ws://other:v1@@stock", "http://stock");
+    }
+
+    @Test
+    void anyGroupNamesItsServiceInTheRegistry() throws Exception {
+        assertThat(TargetUrl.of("lb://DEFAULT_GROUP@@stock", true).host()).isEqualTo("stock");
+        String uri =
+                read(ROUTES.replace("//stock", "//零售@@stock")).plan().routes().getFirst().uri();
+        assertThat(TargetUrl.of(uri, true).host()).isEqualTo("零售@@stock");
+        assertThat(read(ROUTES.replace("//stock", "//@@stock")).problems())
+                .extracting(RouteFileReader.Diagnostic::line)
+                .contains(2);
     }
 
     @Test
