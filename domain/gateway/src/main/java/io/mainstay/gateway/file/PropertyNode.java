@@ -76,6 +76,10 @@ final class PropertyNode {
 
     /// Normalizes a name for comparison: keeps its letters, digits and dots, in lower case.
     static String uniform(String name) {
+        // Most names are uniform already, and each key passes here several times.
+        if (isUniform(name)) {
+            return name;
+        }
         StringBuilder uniform = new StringBuilder(name.length());
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
@@ -84,6 +88,16 @@ final class PropertyNode {
             }
         }
         return uniform.toString();
+    }
+
+    private static boolean isUniform(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c != '.' && !Character.isLowerCase(c) && !Character.isDigit(c)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// The last element of the name, as written and without brackets.
