@@ -1,15 +1,27 @@
 package io.mainstay.it.configuration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.platform.sim.LongTest;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.network.ProxiedNetwork;
+import io.mainstay.testkit.network.TestNetwork;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Stock applications on both of Spring Cloud Bus's binders refresh without being called.
@@ -44,17 +56,75 @@ class SpringCloudBusTest {
         }
     }
 
+    @Test
+    void applicationsCatchUpAfterAPartitionAndAFailover() throws Exception {
+        try (TestNetwork network = new ProxiedNetwork(3, directory);
+                var cluster =
+                        TestCluster.threeVoters(
+                                JavaProcess.sameClasspath(),
+                                directory,
+                                network.hosts(),
+                                _ -> List.of(),
+                                "spring-config.enabled=true",
+                                "spring-config.port=0",
+                                "spring-config.bus-destination=springCloudBus");
+                ConfiguredPrograms programs = new ConfiguredPrograms(directory)) {
+            NodeProcess config = cluster.node(1);
+            NodeProcess bus = cluster.node(2);
+            DocumentPublisher publisher = new DocumentPublisher(cluster.node(3));
+            publisher.publish("shop.properties", "a=1");
+            SpringProgram application =
+                    launch(
+                            programs,
+                            config,
+                            "rabbit",
+                            "--spring.rabbitmq.addresses=127.0.0.1:%d,127.0.0.1:%d"
+                                    .formatted(bus.amqpPort(), cluster.node(3).amqpPort()),
+                            "--spring.rabbitmq.address-shuffle-mode=none");
+            ConfiguredPrograms.awaitLatest(application, "value", "1");
+
+            for (int other = 1; other < 3; other++) {
+                network.cut(0, other);
+                network.cut(other, 0);
+            }
+            Conditions.await(
+                    "the outage",
+                    Duration.ofMinutes(1),
+                    () ->
+                            TestHttp.get(config.httpUrl() + "/api/v1/overview")
+                                    .body()
+                                    .contains("clients-rejected"));
+            int refreshes = application.linesAfter("value").size();
+            publisher.publish("shop.properties", "a=2");
+            application.await(
+                    "a refresh from the isolated node",
+                    () -> application.linesAfter("value").size() > refreshes);
+            assertThat(application.linesAfter("value").getLast()).isEqualTo("1");
+            network.heal();
+            ConfiguredPrograms.awaitLatest(application, "value", "2");
+
+            bus.kill();
+            publisher.publish("shop.properties", "a=3");
+            ConfiguredPrograms.awaitLatest(application, "value", "3");
+        }
+    }
+
     private static SpringProgram launch(
-            ConfiguredPrograms programs, EmbeddedNode node, String binder) {
-        return programs.launch(
-                ExamplePaths.springBus(),
-                "io.mainstay.peer.bus.BusApplication",
+            ConfiguredPrograms programs, TestNode node, String binder, String... more) {
+        List<String> arguments = new ArrayList<>(List.of(more));
+        Collections.addAll(
+                arguments,
                 "--spring.main.web-application-type=none",
                 "--spring.application.name=shop",
-                "--spring.config.import=configserver:" + node.addresses().get("spring-config"),
+                "--spring.config.import=configserver:http://127.0.0.1:"
+                        + node.port("spring-config"),
                 "--spring.cloud.stream.default-binder=" + binder,
                 "--spring.cloud.stream.kafka.default.consumer.start-offset=earliest",
                 "--spring.rabbitmq.port=" + node.amqpPort(),
                 "--spring.kafka.bootstrap-servers=127.0.0.1:" + node.kafkaPort());
+        return programs.launch(
+                ExamplePaths.springBus(),
+                "io.mainstay.peer.bus.BusApplication",
+                arguments.toArray(String[]::new));
     }
 }

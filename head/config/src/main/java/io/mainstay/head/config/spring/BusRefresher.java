@@ -39,8 +39,15 @@ import java.util.regex.Pattern;
 /// Sends Spring Cloud Bus's refresh event to a namespace after its configuration has changed: to the
 /// exchange in its virtual host and to its topic, whichever exist.
 ///
-/// The leader of the documents sends it. A new leader repeats the events of the last minute, which its
-/// predecessor may not have sent. Confined to the thread of [#tick], which also runs all callbacks.
+/// The leader of the documents sends it. Three rules keep an application from staying outdated:
+///
+/// - A new leader repeats the events of the last minute, which its predecessor may not have sent.
+/// - A node that had no majority repeats the events that it missed. Applications may have refreshed
+///   from its old documents.
+/// - A queue that is bound within two minutes gets the event too. An application has no queue while
+///   it reconnects.
+///
+/// Confined to the thread of [#tick], which also runs all callbacks.
 final class BusRefresher {
 
     static final String SETTING = "spring-config.bus-destination";
@@ -49,8 +56,12 @@ final class BusRefresher {
     private static final Logger LOG = LoggerFactory.getLogger(BusRefresher.class);
     private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern CONFIGURATION = Pattern.compile(".*\\.(ya?ml|properties)");
-    private static final int TICKS_PER_CHECKPOINT = 60;
-    private static final int MAX_ATTEMPTS = 10;
+    private static final int READS_PER_CHECKPOINT = 60;
+    private static final long EVENT_TICKS = Duration.ofMinutes(2).dividedBy(TICK);
+
+    /// Stands for the topic among the ids of queues.
+    private static final long TOPIC = -1;
+
     private static final long UNKNOWN = -1;
 
     record RefreshEvent(
@@ -60,22 +71,27 @@ final class BusRefresher {
             String destinationService,
             String id) {}
 
-    /// The exchange or the topic of a namespace.
-    private record Target(String namespace, boolean isTopic) {}
+    /// The progress of a namespace's latest event.
+    private static final class Delivery {
+        /// The ids of the queues that have the event, or to which it is in flight.
+        final Set<Long> served = new HashSet<>();
+
+        long ticks;
+        boolean hasWarned;
+    }
 
     private final String destination;
     private final NodeServices services;
     private final Platform platform;
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-    private final Set<Target> due = new HashSet<>();
-    private final Set<Target> inFlight = new HashSet<>();
-    private final Map<Target, Integer> failures = new HashMap<>();
+    private final Map<String, Delivery> deliveries = new HashMap<>();
 
     /// The changes up to this revision need no further event from this node.
     private long handled = UNKNOWN;
 
     private long checkpoint = UNKNOWN;
-    private long ticks;
+    private long reads;
+    private boolean hasLostMajority;
 
     BusRefresher(String destination, NodeServices services, Platform platform) {
         this.destination = destination;
@@ -85,38 +101,51 @@ final class BusRefresher {
 
     void tick() {
         services.get(Documents.class).read(callbacks::add, this::onRead, _ -> {});
-        for (Target target : List.copyOf(due)) {
-            if (inFlight.add(target)) {
-                due.remove(target);
-                send(target, outcome -> callbacks.add(() -> onSent(target, outcome)));
-            }
-        }
         while (callbacks.poll() instanceof Runnable callback) {
             callback.run();
         }
+        deliveries.values().removeIf(delivery -> ++delivery.ticks > EVENT_TICKS);
+        deliveries.forEach(this::send);
     }
 
     private void onRead(DocumentReader reader) {
         if (handled == UNKNOWN) {
-            handled = reader.revision();
-        } else if (services.get(Documents.class).isLeader() && reader.revision() > handled) {
+            handled = revisionBeforeRecentChanges(reader);
+        }
+        if (!reader.isCurrent()) {
+            hasLostMajority = true;
+            return;
+        }
+        boolean sends = hasLostMajority || services.get(Documents.class).isLeader();
+        if (sends && reader.revision() > handled) {
             reader.changedSince(handled).forEach(this::onChanged);
             handled = reader.revision();
         }
-        if (++ticks % TICKS_PER_CHECKPOINT == 0) {
+        hasLostMajority = false;
+        if (++reads % READS_PER_CHECKPOINT == 0) {
             handled = Math.max(handled, checkpoint);
             checkpoint = reader.revision();
         }
     }
 
+    /// The Git mirror may apply a commit before this node's first read.
+    private long revisionBeforeRecentChanges(DocumentReader reader) {
+        long sinceMs = platform.clock().wallMs() - TICK.toMillis() * READS_PER_CHECKPOINT;
+        return reader.changedSince(0).stream()
+                .flatMap(key -> reader.history(key).stream().limit(1))
+                .filter(version -> version.timeMs() > sinceMs)
+                .mapToLong(version -> version.revision() - 1)
+                .reduce(reader.revision(), Math::min);
+    }
+
     private void onChanged(DocumentKey key) {
         if (CONFIGURATION.matcher(key.name()).matches() || key.name().equals(GitLayout.DOCUMENT)) {
-            due.add(new Target(key.namespace(), false));
-            due.add(new Target(key.namespace(), true));
+            deliveries.put(key.namespace(), new Delivery());
         }
     }
 
-    private void send(Target target, Consumer<PublishOutcome> done) {
+    /// Sends to each queue separately, so that one on an unreachable node delays no other.
+    private void send(String namespace, Delivery delivery) {
         long nowMs = platform.clock().wallMs();
         UUID id = new UUID(platform.random().nextLong(), platform.random().nextLong());
         byte[] event =
@@ -127,28 +156,15 @@ final class BusRefresher {
                                 "mainstay",
                                 "**",
                                 id.toString()));
-        if (target.isTopic) {
-            append(
-                    target.namespace,
-                    new TopicRecordAccess.Entry(0, nowMs, null, event, List.of()),
-                    done);
-        } else {
-            publish(target.namespace, event, done);
-        }
-    }
-
-    private void append(
-            String namespace, TopicRecordAccess.Entry event, Consumer<PublishOutcome> done) {
         TopicRecordAccess topics = services.get(TopicRecordAccess.class);
         String topic = QualifiedName.of(namespace, destination);
-        if (topics.partitionCount(topic) == 0) {
-            done.accept(PublishOutcome.CONFIRMED);
-        } else {
-            topics.append(topic, 0, List.of(event), done);
+        if (topics.partitionCount(topic) > 0 && delivery.served.add(TOPIC)) {
+            topics.append(
+                    topic,
+                    0,
+                    List.of(new TopicRecordAccess.Entry(0, nowMs, null, event, List.of())),
+                    retryingFailures(namespace, delivery, TOPIC));
         }
-    }
-
-    private void publish(String namespace, byte[] event, Consumer<PublishOutcome> done) {
         Messaging messaging = services.get(Messaging.class);
         MessageProperties json =
                 MessageProperties.NONE.withText(
@@ -161,28 +177,36 @@ final class BusRefresher {
                 && vhost.exchange(destination) instanceof ExchangeView exchange) {
             vhost.route(exchange, destination, message, queues);
         }
-        if (queues.isEmpty()) {
-            done.accept(PublishOutcome.CONFIRMED);
-        } else {
-            new RequestClient(messaging, callbacks::add, "Spring Cloud Bus")
-                    .publish(message, List.copyOf(queues), done);
+        for (QueueView queue : queues) {
+            if (delivery.served.add(queue.id())) {
+                new RequestClient(messaging, callbacks::add, "Spring Cloud Bus")
+                        .publish(
+                                message,
+                                List.of(queue),
+                                retryingFailures(namespace, delivery, queue.id()));
+            }
         }
     }
 
-    /// Gives up after a few attempts: the other queues have the event, and would refresh without end.
-    private void onSent(Target target, PublishOutcome outcome) {
-        inFlight.remove(target);
-        if (outcome == PublishOutcome.CONFIRMED) {
-            failures.remove(target);
-        } else if (failures.merge(target, 1, Integer::sum) < MAX_ATTEMPTS) {
-            due.add(target);
-        } else {
-            failures.remove(target);
+    private Consumer<PublishOutcome> retryingFailures(
+            String namespace, Delivery delivery, long target) {
+        return outcome -> {
+            if (outcome != PublishOutcome.CONFIRMED) {
+                callbacks.add(() -> onFailed(namespace, delivery, target, outcome));
+            }
+        };
+    }
+
+    private void onFailed(
+            String namespace, Delivery delivery, long target, PublishOutcome outcome) {
+        delivery.served.remove(target);
+        if (!delivery.hasWarned) {
+            delivery.hasWarned = true;
             LOG.warn(
-                    "Cannot send a refresh to {} '{}' of namespace '{}': {}",
-                    target.isTopic ? "topic" : "exchange",
+                    "Cannot send a refresh to {} '{}' of namespace '{}': {}. Retrying for two minutes",
+                    target == TOPIC ? "topic" : "a queue of exchange",
                     destination,
-                    target.namespace,
+                    namespace,
                     outcome);
         }
     }
