@@ -92,6 +92,7 @@ class GitLayoutDifferentialTest {
                     List.of(
                             "application.yml",
                             "application-dev.yml",
+                            "application-eu.yml",
                             "shop.yml",
                             "shop-dev.properties",
                             "db.yml",
@@ -103,6 +104,8 @@ class GitLayoutDifferentialTest {
                 List.of(
                         "config/bank/bank.yml",
                         "spring.config.import: [db.yml, ../../common/db.yml]",
+                        "config/shop-eu/shop-eu.yml",
+                        "spring.config.import: [optional:../bank/, ../../dev/]",
                         "common/site-dev.conf",
                         "dev",
                         "common/only.conf",
@@ -120,7 +123,15 @@ class GitLayoutDifferentialTest {
 
     private static List<String> requests() {
         List<String> paths = new ArrayList<>();
-        for (String application : List.of("shop", "bank", "other", "bank,shop", "application")) {
+        for (String application :
+                List.of(
+                        "shop",
+                        "bank",
+                        "other",
+                        "bank,shop",
+                        "application",
+                        "shop-eu",
+                        "shop(_)dev")) {
             for (String profile : List.of("default", "dev", "dev,eu")) {
                 String prefix = "/" + application + "/" + profile;
                 paths.addAll(

@@ -158,6 +158,29 @@ class GitMirrorTest {
     }
 
     @Test
+    void deletedLayoutIsRestored() throws Exception {
+        git.commit("config/bank/application.yml", "b: 1");
+        try (EmbeddedNode node =
+                EmbeddedNode.start(
+                        directory,
+                        git.settings(POLLING, "documents.git.search-paths=config/{application}"))) {
+            awaitShop(node, "master", "a: 1");
+            new DocumentPublisher(node).remove(".git-layout.json");
+            awaitShop(node, "master", "a: 1");
+        }
+    }
+
+    @Test
+    void nothingIsReportedAsMissingBeforeTheFirstCommitIsMirrored() throws Exception {
+        try (EmbeddedNode node =
+                EmbeddedNode.start(directory, git.settings("documents.git.default-label=absent"))) {
+            awaitProblem(node, "absent");
+            assertThat(get(node, "/shop/default").status()).isEqualTo(503);
+            assertThat(get(node, "/shop/default/absent/shop.yml").status()).isEqualTo(503);
+        }
+    }
+
+    @Test
     void unusableFileFailsOnlyTheRequestsThatNeedIt() throws Exception {
         git.commit(
                 "config/bank/application.yml",

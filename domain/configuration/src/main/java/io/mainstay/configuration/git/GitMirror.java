@@ -11,6 +11,7 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.configuration.api.GitLayout;
 import io.mainstay.configuration.api.GitSource;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.git.GitRemote.Tip;
@@ -57,6 +58,9 @@ public final class GitMirror implements GitSource, AutoCloseable {
 
     /// The tip that each group was last updated to. Owned by the running poll.
     private final Map<String, Tip> mirrored = new HashMap<>();
+
+    /// The layouts of those tips, if they have one. Also owned by it.
+    private final Map<String, DocumentDraft> layouts = new HashMap<>();
 
     /// The unusable files of those tips. Also owned by it.
     private final Map<String, List<String>> fileProblems = new HashMap<>();
@@ -148,6 +152,13 @@ public final class GitMirror implements GitSource, AutoCloseable {
                                 .isEmpty();
         Map<String, Tip> groups = remote.listGroups();
         mirrored.entrySet().retainAll(groups.entrySet());
+        // Without its layout, a group would serve one application's files to the others.
+        mirrored.keySet()
+                .removeIf(
+                        group ->
+                                layouts.get(group) instanceof DocumentDraft layout
+                                        && !isStored(layout, before));
+        layouts.keySet().retainAll(mirrored.keySet());
         fileProblems.keySet().retainAll(mirrored.keySet());
         if (!retained.equals(groups.keySet())) {
             DocumentAuthor author = new DocumentAuthor("git", settings.uri());
@@ -173,6 +184,11 @@ public final class GitMirror implements GitSource, AutoCloseable {
         return failed;
     }
 
+    private static boolean isStored(DocumentDraft draft, DocumentReader reader) {
+        return reader.find(draft.key()) instanceof Document stored
+                && stored.content().equals(draft.content());
+    }
+
     private void update(GitRemote remote, String group, Tip tip, DocumentReader before)
             throws IOException, RetryException {
         if (isClosed || !documents.importPermit().tryAcquire()) {
@@ -187,6 +203,9 @@ public final class GitMirror implements GitSource, AutoCloseable {
                             .limit(MAX_FILE_PROBLEMS)
                             .map(problem -> printable(tip.ref() + ": " + problem))
                             .toList());
+            commit.drafts().stream()
+                    .filter(draft -> draft.key().name().equals(GitLayout.DOCUMENT))
+                    .forEach(layout -> layouts.put(group, layout));
             mirrored.put(group, tip);
             isLoaded = isLoaded || group.equals(DocumentKey.DEFAULT_GROUP);
         } finally {

@@ -109,13 +109,13 @@ final class GitTreeReader {
         return searchPaths.stream().anyMatch(pattern -> pattern.matches(directory));
     }
 
-    /// Returns the searched directories that contain a path, the innermost last.
-    private List<String> searchedParents(String path) {
+    /// Returns the directories that contain a path and match a pattern, the innermost last.
+    private static List<String> matchingParents(String path, List<SearchPath> patterns) {
         List<String> parents = new ArrayList<>();
         for (int colon = path.indexOf(':'); colon >= 0; colon = path.indexOf(':', colon + 1)) {
             parents.add(path.substring(0, colon + 1));
         }
-        parents.removeIf(directory -> !isSearched(directory));
+        parents.removeIf(directory -> patterns.stream().noneMatch(each -> each.matches(directory)));
         return parents;
     }
 
@@ -125,7 +125,7 @@ final class GitTreeReader {
         Map<String, Integer> uses = new HashMap<>();
         for (String path : paths) {
             uses.merge(path, 1, Integer::sum);
-            List<String> parents = searchedParents(path);
+            List<String> parents = matchingParents(path, searchPaths);
             if (!parents.isEmpty()) {
                 String name = path.substring(parents.getLast().length());
                 names.put(path, name);
@@ -166,10 +166,17 @@ final class GitTreeReader {
 
     private void addLayout(
             List<String> paths, Map<String, String> shortened, Map<String, String> problems) {
+        // A label may have slashes, and an application may be named `organization/repository`.
+        String label = Repository.shortenRefName(tip.ref());
+        List<SearchPath> patterns = new ArrayList<>();
+        for (String text : settings.searchPaths()) {
+            patterns.add(SearchPath.of(text, "*", "*", label));
+            patterns.add(SearchPath.of(text, "*/*", "*", label));
+        }
         // Config Server sorts directories as paths, without their final separator.
         List<String> directories =
                 paths.stream()
-                        .flatMap(path -> searchedParents(path).stream())
+                        .flatMap(path -> matchingParents(path, patterns).stream())
                         .distinct()
                         .sorted(
                                 Comparator.comparing(
@@ -180,12 +187,7 @@ final class GitTreeReader {
         Map<String, String> pathsByName = new HashMap<>();
         shortened.forEach((path, name) -> pathsByName.put(name, path));
         GitLayout layout =
-                new GitLayout(
-                        Repository.shortenRefName(tip.ref()),
-                        settings.searchPaths(),
-                        directories,
-                        pathsByName,
-                        problems);
+                new GitLayout(label, settings.searchPaths(), directories, pathsByName, problems);
         put(keyOf(GitLayout.DOCUMENT), GitLayout.DOCUMENT, layout.toContent());
     }
 

@@ -75,6 +75,9 @@ final class EnvironmentLoader {
     private final Set<String> visited = new HashSet<>();
     private final Set<String> profiles = new LinkedHashSet<>();
 
+    /// The files that the request reads in each directory, in ascending precedence.
+    private List<String> fileNames = List.of();
+
     EnvironmentLoader(Lookup lookup, ExpansionBudget budget) {
         this.lookup = lookup;
         this.budget = budget;
@@ -88,20 +91,23 @@ final class EnvironmentLoader {
     List<FlatPropertySource> load(
             List<String> directories, List<String> names, List<String> requestedProfiles) {
         Section root = new Section("", new FlatPropertySource("", Map.of()), 0, false);
-        List<String> files =
-                names.stream().flatMap(name -> EXTENSIONS.stream().map(name::concat)).toList();
+        fileNames = names.stream().flatMap(name -> EXTENSIONS.stream().map(name::concat)).toList();
+        // The directories are one group, so a later profile outranks a later directory.
         List<List<String>> locations =
-                directories.stream()
-                        .map(directory -> files.stream().map(directory::concat).toList())
-                        .toList();
-        loadEarly(root, locations.stream().flatMap(List::stream).toList());
+                List.of(directories.stream().flatMap(each -> filesIn(each).stream()).toList());
+        loadEarly(root, locations);
         activateProfiles(
                 requestedProfiles.isEmpty() ? List.of("default") : requestedProfiles, active(root));
         loadLate(root, locations);
         return active(root).stream().map(section -> section.source).toList();
     }
 
-    private void loadEarly(Section importer, List<String> files) {
+    private List<String> filesIn(String directory) {
+        return fileNames.stream().map(directory::concat).toList();
+    }
+
+    private void loadEarly(Section importer, List<List<String>> locations) {
+        List<String> files = locations.stream().flatMap(List::stream).toList();
         files.reversed().forEach(file -> importer.early.addAll(read(file, importer, false)));
         List<Section> unconditional = importer.early.stream().filter(this::isActive).toList();
         unconditional.forEach(section -> placeholders.addFallback(section.source));
@@ -130,7 +136,7 @@ final class EnvironmentLoader {
     private void loadLateImports(Section section) {
         if (isActive(section)) {
             placeholders.addFallback(section.source);
-            loadLate(section, imports(section).stream().map(List::of).toList());
+            loadLate(section, imports(section));
         }
     }
 
@@ -189,19 +195,22 @@ final class EnvironmentLoader {
         return sections;
     }
 
-    private List<String> imports(Section section) {
-        List<String> files = new ArrayList<>();
+    /// Returns the files of each imported file or directory.
+    private List<List<String>> imports(Section section) {
+        List<List<String>> files = new ArrayList<>();
         for (String location : list(section, IMPORT)) {
             boolean isOptional = location.startsWith(OPTIONAL);
             String file = location.substring(isOptional ? OPTIONAL.length() : 0);
-            if (!file.contains(":")
-                    && !file.contains("${")
-                    && EXTENSIONS.stream().anyMatch(file::endsWith)) {
-                files.add(resolve(section.file, file));
+            boolean isRelative = !file.contains(":") && !file.contains("${");
+            if (isRelative && EXTENSIONS.stream().anyMatch(file::endsWith)) {
+                files.add(List.of(resolve(section.file, file)));
+            } else if (isRelative && file.endsWith("/")) {
+                budget.charge(file.length() * fileNames.size());
+                files.add(filesIn(resolve(section.file, file)));
             } else if (!isOptional && !file.startsWith("configserver:")) {
                 throw invalid(
                         section,
-                        "spring.config.import supports only names of YAML or properties documents in the same group");
+                        "spring.config.import supports only directories, and YAML or properties documents, in the same group");
             }
         }
         return files;
