@@ -53,8 +53,10 @@ class SlowReaderTest {
                 // Other clients are served meanwhile.
                 assertThat(producer.send(new ProducerRecord<>(TOPIC, 0, "", "last")).get().offset())
                         .isEqualTo(RECORDS);
+                // A response counts against the pool until its last bytes are written, and so may
+                // reduce the next one to three records. Several unread ones would leave less.
                 for (int i = 0; i < REQUESTS; i++) {
-                    assertThat(bytesOf(slow)).isGreaterThan(RECORDS * value.length() / 2);
+                    assertThat(bytesOf(slow)).isGreaterThan(3 * value.length());
                 }
             }
         }
