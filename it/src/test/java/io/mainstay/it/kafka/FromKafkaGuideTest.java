@@ -79,7 +79,9 @@ class FromKafkaGuideTest {
     @Test
     void anApplicationContinuesOnTheNodeWhereItStoppedOnKafka() throws Exception {
         try (KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
-                NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                NodeProcess node =
+                        NodeProcess.start(
+                                directory.resolve("node"), "kafka.topic-defaults=retention.ms=-1");
                 Admin oldAdmin = Admin.create(client(kafka.bootstrapServers()));
                 Admin newAdmin = Admin.create(KafkaClientsTest.client(node))) {
             String before = kafka.bootstrapServers();
@@ -130,6 +132,8 @@ class FromKafkaGuideTest {
             assertThat(committed(newAdmin, "audit").get(ORDERS_0))
                     .isLessThanOrEqualTo(AUDITED - DELETED);
             assertThat(consumeOrders(after, "audit")).contains("before-0-" + AUDITED, "after-0-1");
+            // MirrorMaker resets the keys that a topic does not have, to the node's defaults.
+            assertThat(setting(newAdmin, "files", "retention.ms")).isEqualTo("-1");
             rollBack(newAdmin, after);
         }
     }

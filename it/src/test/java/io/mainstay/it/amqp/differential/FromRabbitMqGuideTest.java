@@ -11,13 +11,13 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
-import io.mainstay.it.InProcessCli;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -31,31 +31,33 @@ class FromRabbitMqGuideTest {
     @Test
     void definitionsAndMessagesMoveBack(@TempDir Path directory) throws Exception {
         try (var rabbit = ReferenceRabbitMq.startVersion4(directory.resolve("rabbit"));
-                var node = EmbeddedNode.start(directory.resolve("node"));
+                var node = startWithGuest(directory);
                 Connection left = BrokerEndpoint.on(node.amqpPort(), "").factory().newConnection();
                 Connection back = rabbit.peer().factory().newConnection()) {
             Channel source = left.createChannel();
             fill(source);
 
-            CliRunner.Result export =
-                    new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()))
-                            .run("definitions", "export");
-            assertThat(rabbit.peer().call("POST", "definitions", export.out())).isBetween(200, 204);
-            String shovel =
-                    """
-                    {"value": {"ack-mode": "on-confirm",
-                      "src-protocol": "amqp091", "src-uri": "amqp://guest:guest@127.0.0.1:%d", "src-queue": "orders",
-                      "dest-protocol": "amqp091", "dest-uri": "amqp://guest:guest@127.0.0.1:%d", "dest-queue": "orders"}}
-                    """
-                            .formatted(node.amqpPort(), rabbit.amqpPort());
-            assertThat(rabbit.peer().call("PUT", "parameters/shovel/%2f/orders", shovel))
-                    .isEqualTo(201);
+            Path file =
+                    Files.writeString(
+                            directory.resolve("current.json"),
+                            run(directory, node, "definitions export"));
+            rabbit.control(directory, "import_definitions", file.toString());
+            Conditions.await(
+                    "the import",
+                    Duration.ofMinutes(2),
+                    () -> rabbit.control(directory, "list_bindings").contains("order.*"));
+            assertThat(rabbit.peer().call("GET", "whoami", "")).isEqualTo(401);
+            rabbit.control(directory, "change_password", "guest", "guest");
+            addShovel(node, rabbit, "orders", "{}");
+            addShovel(node, rabbit, "history", "{\"x-stream-offset\": \"first\"}");
 
             Channel target = back.createChannel();
             Conditions.await(
                     "the messages",
                     Duration.ofMinutes(2),
-                    () -> target.messageCount("orders") == MESSAGES);
+                    () ->
+                            target.messageCount("orders") == MESSAGES
+                                    && target.messageCount("history") == MESSAGES);
             assertThat(source.messageCount("orders")).isZero();
             for (int i = 0; i < MESSAGES; i++) {
                 GetResponse message = target.basicGet("orders", true);
@@ -70,10 +72,55 @@ class FromRabbitMqGuideTest {
         }
     }
 
+    private static EmbeddedNode startWithGuest(Path directory) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory.resolve("definitions.json"),
+                        """
+                {"users": [{"name": "guest", "password": "guest", "tags": ["administrator"]}],
+                 "permissions": [{"user": "guest", "vhost": "/", "configure": ".*", "write": ".*", "read": ".*"}]}
+                """);
+        EmbeddedNode node = EmbeddedNode.start(directory.resolve("node"));
+        run(directory, node, "definitions import " + file);
+        return node;
+    }
+
+    private static String run(Path directory, EmbeddedNode node, String command) throws Exception {
+        CliRunner.Result result =
+                new CliRunner(directory)
+                        .run(
+                                Map.of(
+                                        "MAINSTAY_SERVER",
+                                        node.httpUrl(),
+                                        "MAINSTAY_USER",
+                                        "guest",
+                                        "MAINSTAY_PASSWORD",
+                                        "guest"),
+                                command.split(" "));
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    private static void addShovel(
+            EmbeddedNode node, ReferenceRabbitMq rabbit, String queue, String arguments)
+            throws Exception {
+        String shovel =
+                """
+                {"value": {"ack-mode": "on-confirm", "src-consumer-args": %4$s,
+                  "src-protocol": "amqp091", "src-uri": "amqp://guest:guest@127.0.0.1:%1$d", "src-queue": "%3$s",
+                  "dest-protocol": "amqp091", "dest-uri": "amqp://guest:guest@127.0.0.1:%2$d", "dest-queue": "%3$s"}}
+                """
+                        .formatted(node.amqpPort(), rabbit.amqpPort(), queue, arguments);
+        assertThat(rabbit.peer().call("PUT", "parameters/shovel/%2f/" + queue, shovel))
+                .isEqualTo(201);
+    }
+
     private static void fill(Channel channel) throws Exception {
         channel.exchangeDeclare("shop", "topic", true);
         declareQueue(channel);
         channel.queueBind("orders", "shop", "order.*");
+        channel.queueDeclare("history", true, false, false, Map.of("x-queue-type", "stream"));
+        channel.queueBind("history", "shop", "#");
         publish(channel, MESSAGES);
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.it.amqp.differential;
 
 import com.rabbitmq.client.Connection;
 
+import io.mainstay.it.ProgramOutput;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.tools.TestTools;
@@ -166,6 +167,17 @@ public final class ReferenceRabbitMq implements AutoCloseable {
             String version = connection.getServerProperties().get("version").toString();
             return Integer.parseInt(version.substring(0, version.indexOf('.')));
         }
+    }
+
+    /// Runs `rabbitmqctl`, and returns its output.
+    String control(Path directory, String... arguments) throws Exception {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("RABBITMQ_CTL_ERL_ARGS", "-kernel inet_dist_use_interface {127,0,0,1}");
+        // The shell finds the program beside the server, on the server's PATH.
+        List<String> command =
+                new ArrayList<>(List.of("/bin/sh", "-c", "rabbitmqctl \"$@\"", "sh"));
+        command.addAll(List.of(arguments));
+        return ProgramOutput.of(directory, variables, command.toArray(String[]::new));
     }
 
     BrokerEndpoint peer() {
