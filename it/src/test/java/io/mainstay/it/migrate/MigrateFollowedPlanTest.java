@@ -179,30 +179,40 @@ class MigrateFollowedPlanTest {
 
     @Test
     void routeReachesTheServiceInTheGroupOfTheGateway() throws Exception {
+        HttpServer other = register("RETAIL", 202);
+        HttpServer stock = register("retail", 204);
+        try {
+            String url = "http://127.0.0.1:" + GATEWAY_PORT + "/1";
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () -> {
+                                var response = TestHttp.get(url);
+                                assertThat(response.status()).as(response.body()).isEqualTo(204);
+                            });
+            for (int i = 0; i < 20; i++) {
+                assertThat(TestHttp.get(url).status()).isEqualTo(204);
+            }
+        } finally {
+            stock.stop(0);
+            other.stop(0);
+        }
+    }
+
+    private static HttpServer register(String group, int status) throws Exception {
         HttpServer stock =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         stock.createContext(
                 "/",
                 exchange -> {
-                    exchange.sendResponseHeaders(204, -1);
+                    exchange.sendResponseHeaders(status, -1);
                     exchange.close();
                 });
         stock.start();
-        try {
-            String instance =
-                    "http://%s/nacos/v1/ns/instance?serviceName=stock&groupName=retail&ip=127.0.0.1&port=%d"
-                            .formatted(node.nacosAddress(), stock.getAddress().getPort());
-            assertThat(TestHttp.call("POST", instance, "").status()).isEqualTo(200);
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .untilAsserted(
-                            () -> {
-                                var response =
-                                        TestHttp.get("http://127.0.0.1:" + GATEWAY_PORT + "/1");
-                                assertThat(response.status()).as(response.body()).isEqualTo(204);
-                            });
-        } finally {
-            stock.stop(0);
-        }
+        String instance =
+                "http://%s/nacos/v1/ns/instance?serviceName=stock&groupName=%s&ip=127.0.0.1&port=%d"
+                        .formatted(node.nacosAddress(), group, stock.getAddress().getPort());
+        assertThat(TestHttp.call("POST", instance, "").status()).isEqualTo(200);
+        return stock;
     }
 }

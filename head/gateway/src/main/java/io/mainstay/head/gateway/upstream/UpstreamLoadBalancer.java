@@ -10,6 +10,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceSummary;
 
 import org.jspecify.annotations.Nullable;
 
@@ -215,11 +216,14 @@ public final class UpstreamLoadBalancer {
         String namespace = balance.namespace();
         String upperCase = service.toUpperCase(Locale.ROOT);
         ServiceInstancesView view = registry.of(namespace, upperCase);
+        // The registry ignores letter case, but Nacos groups that differ in it are separate.
+        int separator = service.indexOf("@@");
+        String group = separator < 0 ? "" : service.substring(0, separator + 2);
         // Service names contain no slash.
         String name =
-                namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
+                namespace.equals(InstanceKey.DEFAULT_NAMESPACE) && group.isEmpty()
                         ? upperCase
-                        : namespace + "/" + upperCase;
+                        : namespace + "/" + group + upperCase;
         name = balance.requiredLabels().isEmpty() ? name : name + "?" + balance.requiredLabels();
         if (view == null) {
             services.remove(name);
@@ -227,7 +231,12 @@ public final class UpstreamLoadBalancer {
         }
         Candidates cached = services.get(name);
         if (cached == null || !cached.view.refersTo(view)) {
-            cached = buildCandidates(view, eligible(view, balance.requiredLabels()).toList());
+            cached =
+                    buildCandidates(view, eligible(view, group, balance.requiredLabels()).toList());
+            if (cached.backends.isEmpty() && !group.isEmpty()) {
+                // Not cached, because a client may choose the group's spelling.
+                return null;
+            }
             services.put(name, cached);
             if (services.size() + backends.size() > evictionThreshold) {
                 evictUnused();
@@ -236,13 +245,13 @@ public final class UpstreamLoadBalancer {
         if (cached.backends.isEmpty()) {
             return null;
         }
-        return balance.selections().isEmpty() ? cached : select(view, cached, balance);
+        return balance.selections().isEmpty() ? cached : select(view, group, cached, balance);
     }
 
     /// Applies a request's selections. The subsets come from the instances' values, so the values that
     /// clients send take no memory.
     private @Nullable Candidates select(
-            ServiceInstancesView view, Candidates all, LoadBalancingPolicy balance) {
+            ServiceInstancesView view, String group, Candidates all, LoadBalancingPolicy balance) {
         Candidates remaining = all;
         Predicate<RegisteredInstance> isRemaining = _ -> true;
         for (InstanceSelection selection : balance.selections()) {
@@ -253,7 +262,8 @@ public final class UpstreamLoadBalancer {
                         groupBy(
                                 label,
                                 view,
-                                eligible(view, balance.requiredLabels()).filter(isRemaining));
+                                eligible(view, group, balance.requiredLabels())
+                                        .filter(isRemaining));
                 remaining.subsets.put(label, byValue);
             }
             String value =
@@ -305,13 +315,21 @@ public final class UpstreamLoadBalancer {
         evictionThreshold = Math.max(MAX_ADDRESSES, 2 * (services.size() + backends.size()));
     }
 
+    /// @param group `GROUP@@`, or empty
     private static Stream<RegisteredInstance> eligible(
-            ServiceInstancesView view, Map<String, String> requiredLabels) {
+            ServiceInstancesView view, String group, Map<String, String> requiredLabels) {
         return view.instances().stream()
                 .filter(
                         backend ->
                                 backend.status() == ServiceInstanceStatus.UP
                                         && backend.weight() > 0)
+                .filter(
+                        backend ->
+                                backend.attributes()
+                                        .getOrDefault(
+                                                ServiceSummary.SPELLING_ATTRIBUTE,
+                                                backend.key().service())
+                                        .startsWith(group))
                 .filter(backend -> matchesLabels(backend, requiredLabels));
     }
 
