@@ -10,6 +10,7 @@ import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 import io.mainstay.testkit.network.ProxiedNetwork;
@@ -42,8 +43,11 @@ class SpringCloudBusTest {
             try (var cluster = TestCluster.embedded(directory, 3, settings)) {
                 cluster.awaitBalanced();
                 EmbeddedNode node = cluster.node(3);
+                String url = node.addresses().get("spring-config");
                 List<SpringProgram> applications =
-                        List.of(launch(programs, node, "rabbit"), launch(programs, node, "kafka"));
+                        List.of(
+                                launch(programs, node, url, "rabbit"),
+                                launch(programs, node, url, "kafka"));
                 applications.forEach(each -> ConfiguredPrograms.awaitLatest(each, "value", "1"));
 
                 git.commit("shop.yml", "a: 2");
@@ -58,15 +62,15 @@ class SpringCloudBusTest {
 
     @Test
     void applicationsCatchUpAfterAPartitionAndAFailover() throws Exception {
+        int port = ReservedPorts.reserve();
         try (TestNetwork network = new ProxiedNetwork(3, directory);
                 var cluster =
                         TestCluster.threeVoters(
                                 JavaProcess.sameClasspath(),
                                 directory,
                                 network.hosts(),
-                                _ -> List.of(),
+                                index -> List.of("spring-config.port=" + (index == 0 ? port : 0)),
                                 "spring-config.enabled=true",
-                                "spring-config.port=0",
                                 "spring-config.bus-destination=springCloudBus");
                 ConfiguredPrograms programs = new ConfiguredPrograms(directory)) {
             NodeProcess config = cluster.node(1);
@@ -77,6 +81,7 @@ class SpringCloudBusTest {
                     launch(
                             programs,
                             config,
+                            "http://127.0.0.1:" + port,
                             "rabbit",
                             "--spring.rabbitmq.addresses=127.0.0.1:%d,127.0.0.1:%d"
                                     .formatted(bus.amqpPort(), cluster.node(3).amqpPort()),
@@ -110,14 +115,17 @@ class SpringCloudBusTest {
     }
 
     private static SpringProgram launch(
-            ConfiguredPrograms programs, TestNode node, String binder, String... more) {
+            ConfiguredPrograms programs,
+            TestNode node,
+            String configUrl,
+            String binder,
+            String... more) {
         List<String> arguments = new ArrayList<>(List.of(more));
         Collections.addAll(
                 arguments,
                 "--spring.main.web-application-type=none",
                 "--spring.application.name=shop",
-                "--spring.config.import=configserver:http://127.0.0.1:"
-                        + node.port("spring-config"),
+                "--spring.config.import=configserver:" + configUrl,
                 "--spring.cloud.stream.default-binder=" + binder,
                 "--spring.cloud.stream.kafka.default.consumer.start-offset=earliest",
                 "--spring.rabbitmq.port=" + node.amqpPort(),
