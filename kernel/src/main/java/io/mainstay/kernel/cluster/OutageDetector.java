@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 /// | `TOO_SLOW`, `REPLICA_FAULT` | this node has that local fault, and another node serves |
 ///
 /// Each rule needs a node that may be better off, so a fault that all nodes share is no outage. Links
-/// to a node without a majority do not count, or it would take out every node that misses it.
+/// to a node without a majority do not count, or every node that misses it would have an outage.
 ///
 /// [#tick] is called by one thread; the other methods are thread-safe.
 public final class OutageDetector {

@@ -48,7 +48,7 @@ public final class MigrationReport {
         if (accepted.contains(name)) {
             add(Section.ACCEPTED, description, name);
         } else {
-            add(Section.QUESTIONS, description + ". To go on, pass --accept with", name);
+            add(Section.QUESTIONS, description + ". To continue, pass --accept with", name);
         }
     }
 
