@@ -5,28 +5,30 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /// Selects the requests that an isolated node fails, so that their clients try the next address. A Eureka
 /// client stays with a server until a request fails, and the majority would evict its instance meanwhile.
 ///
-/// Only heartbeats and deltas fail, each once a minute. A client that reaches no other node loses nothing by
-/// that, and one that is starting is served. Thread-safe.
+/// Only heartbeats and deltas fail, each for two seconds in a minute. A single failure is not enough,
+/// because the first retry goes to the client's first address, which may be this node. A client that
+/// reaches no other node loses nothing by that, and one that is starting is served. Thread-safe.
 final class EurekaFailoverPrompter {
 
     private static final long STAY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long PROMPT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final Pattern HEARTBEAT = Pattern.compile("/apps/[^/]+/[^/]+$");
     private static final int MAX_PROMPTS = 100_000;
 
     private final Clock clock;
     private final BooleanSupplier isIsolated;
 
-    /// The hashes of the requests that have failed since `clearedAt`. Guarded by `this`.
-    private Set<Integer> prompted = new HashSet<>();
+    /// The time of each request's first failure since `clearedAt`, by hash. Guarded by `this`.
+    private Map<Integer, Long> prompted = new HashMap<>();
 
     private long clearedAt;
 
@@ -39,7 +41,7 @@ final class EurekaFailoverPrompter {
     boolean fails(HttpServerRequest request) {
         return isIsolated.getAsBoolean()
                 && isPeriodic(request)
-                && isFirst(Objects.hash(request.remoteAddress().hostAddress(), request.path()));
+                && isPrompting(Objects.hash(request.remoteAddress().hostAddress(), request.path()));
     }
 
     private static boolean isPeriodic(HttpServerRequest request) {
@@ -49,12 +51,13 @@ final class EurekaFailoverPrompter {
                         && String.valueOf(request.path()).endsWith("/apps/delta");
     }
 
-    private synchronized boolean isFirst(int request) {
+    synchronized boolean isPrompting(int request) {
         long now = clock.nanoTime();
         if (now - clearedAt >= STAY_NANOS) {
             clearedAt = now;
-            prompted = new HashSet<>();
+            prompted = new HashMap<>();
         }
-        return prompted.size() < MAX_PROMPTS && prompted.add(request);
+        return prompted.size() < MAX_PROMPTS
+                && now - prompted.computeIfAbsent(request, _ -> now) < PROMPT_NANOS;
     }
 }
