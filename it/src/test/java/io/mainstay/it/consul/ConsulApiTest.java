@@ -17,6 +17,7 @@ import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,7 +231,8 @@ class ConsulApiTest {
         assertThat(removed.index()).isGreaterThan(present.index());
     }
 
-    @Test
+    /// Repeated, so that a session also begins and ends between two ticks of the node.
+    @RepeatedTest(8)
     void blockingQuerySeesTheEndOfASession() {
         String session = consul.session("");
         var waiting = consul.block("session/info/" + session, consul.get("session/list").index());

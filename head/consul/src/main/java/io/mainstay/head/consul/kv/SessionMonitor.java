@@ -73,6 +73,14 @@ public final class SessionMonitor {
         dirty.retainAll(stored);
     }
 
+    /// Makes the next tick compare with the sessions that a query has seen. It would otherwise miss
+    /// an only session that began and ended between two ticks.
+    void onWatched(KvView seen) {
+        if (!seen.leases().isEmpty()) {
+            track(seen);
+        }
+    }
+
     private Sessions track(KvView view) {
         String namespace = view.id().namespace();
         Sessions sessions = byNamespace.get(namespace);

@@ -24,4 +24,10 @@ record SessionSource(KvStore store, SessionMonitor monitor) implements QuerySour
         long index = monitor.indexOf(view);
         return new QuerySource.Reading<>(view, index, index > since);
     }
+
+    @Override
+    public Runnable watch(KvView seen, Runnable onChange) {
+        monitor.onWatched(seen);
+        return () -> {};
+    }
 }
