@@ -4,6 +4,8 @@ import static io.mainstay.it.access.SecuredNode.ROOT;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.redis.RawRedisSocket;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,10 +24,14 @@ class NamespaceDeletionTest {
     @Test
     void newNamespaceOfTheSameNameInheritsNothing(@TempDir Path directory) throws Exception {
         try (SecuredNode node = new SecuredNode(directory, Map.of())) {
+            try (RawRedisSocket root = node.redis(ROOT)) {
+                assertThat(root.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo("+OK");
+            }
             for (String user : List.of("first", "second")) {
                 node.createTeamUser(user, "OPERATOR", "team");
                 lockRootZnode(node, user);
                 commitAndDeleteOffset(node, user);
+                logSlowCommand(node, user);
                 node.api(ROOT, "DELETE /users/" + user, "", 200);
                 node.api(ROOT, "DELETE /namespaces/team", "", 200);
 
@@ -35,6 +41,15 @@ class NamespaceDeletionTest {
                                         line.startsWith("kafka_topic")
                                                 && line.contains("\"team\""));
             }
+        }
+    }
+
+    private static void logSlowCommand(SecuredNode node, String user) throws Exception {
+        try (RawRedisSocket client = node.redis(user)) {
+            client.call("GET key-of-" + user);
+            assertThat(client.call("SLOWLOG GET -1"))
+                    .containsOnlyOnce("key-of-")
+                    .contains("key-of-" + user);
         }
     }
 

@@ -61,8 +61,10 @@ class DeletedResourcesTest {
                     "CounterRateTracker",
                     "ProposalDeduplicator",
                     "LostServiceTracker",
-                    // A ring of recent events.
+                    // Rings of recent events and of slow Redis commands.
                     "HistoryEvent",
+                    "SlowLog",
+                    "keyspace.api.Reply",
                     // Tables that are pruned when they have doubled.
                     "SessionExpiryClock",
                     "ExchangeCounters",

@@ -1,5 +1,6 @@
 package io.mainstay.head.redis;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
@@ -131,6 +132,9 @@ public final class RedisHeadFactory implements HeadFactory {
         SettingValues values = context.settings();
         KeyspaceService keyspace = context.services().get(KeyspaceService.class);
         Clock clock = context.platform().clock();
+        SlowLog slowLog = new SlowLog();
+        AccessControl access = context.services().get(AccessControl.class);
+        access.onChange(() -> slowLog.removeDeleted(access::hasNamespace));
         RedisHead head =
                 new RedisHead(
                         keyspace,
@@ -143,7 +147,7 @@ public final class RedisHeadFactory implements HeadFactory {
                                 context.node().cluster(),
                                 values.list(MASTER_NAMES)),
                         new RedisStats(clock),
-                        new SlowLog(),
+                        slowLog,
                         new MonitorFeeds(
                                 clock, context.platform().memory().pool(PoolKind.REDIS_MESSAGES)),
                         context.platform().memory().pool(PoolKind.REDIS_BUFFERS),

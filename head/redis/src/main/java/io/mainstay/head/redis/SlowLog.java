@@ -1,6 +1,7 @@
 package io.mainstay.head.redis;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.KnownNamespaces;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.api.Reply;
 import io.netty.util.NetUtil;
@@ -114,6 +115,11 @@ final class SlowLog {
         while (entries.size() > maxLength) {
             entries.removeLast();
         }
+    }
+
+    /// A new namespace of the same name must not see the commands of a deleted one.
+    synchronized void removeDeleted(KnownNamespaces known) {
+        entries.removeIf(entry -> !known.exists(entry.namespace));
     }
 
     private Reply get(String namespace, byte[][] args) {
