@@ -1,6 +1,7 @@
 package io.mainstay.server.config;
 
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.server.modules.ServerModules;
 
 import org.jspecify.annotations.Nullable;
@@ -40,18 +41,26 @@ public record NodeConfig(
         /// The segments, spares included, that an idle journal can keep.
         private static final long IDLE_SEGMENTS = 6;
 
-        /// Returns the reserve on a disk of this size. The journal grows by whole segments, so a
-        /// reserve of less than two could be gone when it is reached. On a small disk it leaves
-        /// room for the journal, or publishers would stay blocked without any stored message.
-        public long reserveBytesOn(long diskBytes) {
+        /// Returns the journal's settings on a disk of this size. The journal grows by whole segments,
+        /// so a reserve of less than two could be gone when it is reached. On a small disk the reserve
+        /// leaves room for the journal, or publishers would stay blocked without any stored message.
+        /// It then takes up to half of the default watermark instead.
+        public JournalConfig on(long diskBytes) {
             if (reserveBytes > 0) {
-                return reserveBytes;
+                return new JournalConfig(segmentBytes, watermarkBytes, reserveBytes);
             }
             long wanted =
                     Math.max(
                             2L * segmentBytes,
                             Math.min(diskBytes / 100, MAX_DEFAULT_RESERVE_BYTES));
-            return Math.clamp(diskBytes - watermarkBytes - IDLE_SEGMENTS * segmentBytes, 0, wanted);
+            long above =
+                    Math.clamp(
+                            diskBytes - watermarkBytes - IDLE_SEGMENTS * segmentBytes, 0, wanted);
+            long below =
+                    watermarkBytes == JournalConfig.DEFAULT.watermarkBytes()
+                            ? Math.min(wanted - above, watermarkBytes / 2)
+                            : 0;
+            return new JournalConfig(segmentBytes, watermarkBytes - below, above + below);
         }
     }
 

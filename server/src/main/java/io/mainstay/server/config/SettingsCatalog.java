@@ -327,7 +327,7 @@ public final class SettingsCatalog {
                         "bytes",
                         0,
                         1024 * GIB,
-                        "Free disk space above disk.watermark-bytes that messages may not use, so that all other writes continue. 0 means 1 % of the disk, but at most 2 GiB and at least two journal segments, if the journal leaves room for them."));
+                        "Free disk space above disk.watermark-bytes that messages may not use, so that all other writes continue. 0 means 1 % of the disk, but at most 2 GiB and at least two journal segments. On a disk below 768 MiB, up to half of the default watermark becomes the reserve."));
         to.add(
                 Setting.number(
                         "disk.scrub-bytes-per-second",

@@ -4,6 +4,7 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.controller.ClusterProbe;
 import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
@@ -48,9 +49,8 @@ record NodeClusterProbe(
         }
         long free = report.freeBytes();
         // The reserve depends on the size of that node's disk, which is at least its free space.
-        return free < 0
-                ? Long.MAX_VALUE
-                : free - journal.watermarkBytes() - journal.reserveBytesOn(free);
+        JournalConfig limits = journal.on(free);
+        return free < 0 ? Long.MAX_VALUE : free - limits.watermarkBytes() - limits.reserveBytes();
     }
 
     @Override

@@ -20,7 +20,6 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
-import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.peer.PeerThreads;
@@ -122,12 +121,7 @@ final class NodeCoreOpener {
         }
         progress.step("reading the journal");
         SegmentedJournal journal =
-                SegmentedJournal.open(
-                        new JournalConfig(
-                                config.journal().segmentBytes(),
-                                config.journal().watermarkBytes(),
-                                config.journal().reserveBytesOn(platform.disk().totalBytes())),
-                        platform);
+                SegmentedJournal.open(config.journal().on(platform.disk().totalBytes()), platform);
         parts.add(journal);
         services.register(MemoryTree.class, memory);
         services.register(Discards.class, new Discards(platform.clock()));
