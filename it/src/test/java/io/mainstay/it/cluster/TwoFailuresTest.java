@@ -87,6 +87,14 @@ class TwoFailuresTest {
                 for (int i = 0; i < 20; i++) {
                     register(fifth, "service-" + i);
                 }
+                assertThat(
+                                TestHttp.call(
+                                                "PUT",
+                                                fifth.httpUrl() + "/api/v1/messaging/queues/first",
+                                                "{}")
+                                        .status())
+                        .as("the first declaration since the setting has changed")
+                        .isEqualTo(200);
                 assertThat(status(fifth))
                         .contains("No node may be lost at this moment")
                         .doesNotContain("no quorum");

@@ -115,6 +115,16 @@ public final class PlacementService
                                     new DataGroupCommand.RegisterNode(
                                             context.self, config.acceptsReplicas())));
         }
+        // Created on demand, these groups would need all five nodes when the next queue is
+        // declared.
+        if (intent.effectiveQueueFactor(0) == DataGroups.MAX_FACTOR
+                && !intent.requestedFactors().contains(DataGroups.MAX_FACTOR)) {
+            context.start(
+                    "request factor " + DataGroups.MAX_FACTOR,
+                    () ->
+                            context.submit(
+                                    new DataGroupCommand.RequestFactor(DataGroups.MAX_FACTOR)));
+        }
         // Only once, or nodes with different settings would overwrite each other forever.
         if (config.minFactor() == 0 || config.minFactor() == intent.minFactor()) {
             isMinFactorStored = true;

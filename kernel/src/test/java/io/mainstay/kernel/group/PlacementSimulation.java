@@ -478,7 +478,7 @@ final class PlacementSimulation implements SimWorkload {
                 || running.size() != members.byNode().size()) {
             return "members " + members.byNode().keySet() + ", departing " + departing;
         }
-        if ((hasBackgroundLoad() && intent.requestedFactors().size() < 2)
+        if ((hasBackgroundLoad() && !intent.requestedFactors().containsAll(List.of(minFactor, 5)))
                 || !running.stream().allMatch(node -> services.get(node.id).isBalanced())) {
             return "not balanced";
         }
