@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /// | `MISSING_LINK` | a node without a local fault has more links |
 /// | `TOO_SLOW`, `REPLICA_FAULT` | this node has that local fault, and another node serves |
 ///
-/// Each rule needs a node that may be better off, so a fault that all nodes share is no outage. Links
+/// Each rule needs a node that may be better off, so a local fault that all nodes share is no outage. Links
 /// to a node without a majority do not count, or every node that misses it would have an outage.
 ///
 /// [#tick] is called by one thread; the other methods are thread-safe.
@@ -43,6 +43,10 @@ public final class OutageDetector {
 
     /// Outlasts the difference between the reconnects of two links after a partition.
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /// A majority that refuses connections has stopped, or is behind a firewall that rejects them.
+    /// That is a fault for this long, so that clients try the other nodes once and can then return.
+    private static final long REFUSED_NANOS = GRACE_NANOS + TimeUnit.SECONDS.toNanos(10);
 
     /// A longer time between ticks is a pause of this node, after which its links return.
     private static final long MAX_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -75,6 +79,7 @@ public final class OutageDetector {
     private long tickedAt;
     private long reportedAt;
     private long faultyNanos;
+    private long noMajorityNanos;
 
     public OutageDetector(Topology topology, PeerCalls calls, Clock clock) {
         this.topology = topology;
@@ -104,11 +109,11 @@ public final class OutageDetector {
                                 !isReachable(each.getKey())
                                         && now - each.getValue().atNanos >= MAX_AGE_NANOS);
         int links = countLinks();
+        long elapsedNanos = Math.min(now - tickedAt, MAX_TICK_NANOS);
+        noMajorityNanos =
+                links == 0 && !topology.peers.get().isEmpty() ? noMajorityNanos + elapsedNanos : 0;
         NodeOutage fault = findFault(links, localFault);
-        faultyNanos =
-                fault == NodeOutage.NONE
-                        ? 0
-                        : faultyNanos + Math.min(now - tickedAt, MAX_TICK_NANOS);
+        faultyNanos = fault == NodeOutage.NONE ? 0 : faultyNanos + elapsedNanos;
         tickedAt = now;
         LinkReport before = own;
         own =
@@ -131,7 +136,7 @@ public final class OutageDetector {
     }
 
     private NodeOutage findFault(int links, NodeOutage localFault) {
-        if (isIsolated()) {
+        if (isIsolated() || (noMajorityNanos > 0 && noMajorityNanos < REFUSED_NANOS)) {
             return NodeOutage.NO_MAJORITY;
         }
         if (localFault != NodeOutage.NONE && doesAnotherServe()) {

@@ -108,12 +108,18 @@ class OutageSimulationTest {
     }
 
     @Test
-    void survivorOfStoppedNodesKeepsItsClients() throws IOException {
+    void nodeWhosePeersRefuseConnectionsDisconnectsItsClientsOnce() throws IOException {
         start(1, 3);
         simulation.setAbsent(2, true);
         simulation.setAbsent(3, true);
-        run(SETTLE_MS);
-        assertThat(outages().getFirst()).isEqualTo(NONE);
+        run(10_000);
+        assertThat(outages().getFirst()).isEqualTo(NO_MAJORITY);
+
+        run(10_000);
+        for (int second = 0; second < 60; second++) {
+            assertThat(outages().getFirst()).isEqualTo(NONE);
+            run(1_000);
+        }
     }
 
     @Test
