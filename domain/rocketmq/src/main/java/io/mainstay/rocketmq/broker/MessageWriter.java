@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -147,7 +148,7 @@ public final class MessageWriter {
         }
         BrokerException failure = failureOf(outcome);
         Runnable next = () -> write(partition, takeBatch(partition));
-        if (failure.reason() == BrokerException.Reason.UNAVAILABLE) {
+        if (isRetryable(outcome, failure)) {
             fail(requeueAndExpire(partition, batch), failure);
             scheduler.defer(next);
             return;
@@ -205,13 +206,20 @@ public final class MessageWriter {
                         return completedFuture(stored.baseOffset());
                     }
                     BrokerException failure = failureOf(outcome);
-                    if (failure.reason() != BrokerException.Reason.UNAVAILABLE
+                    if (!isRetryable(outcome, failure)
                             || clock.nanoTime() - startNanos > RETRY_NANOS) {
                         throw failure;
                     }
                     return attempt.thenComposeAsync(
                             _ -> hold(topic, queue, batch, hold, startNanos), scheduler::defer);
                 });
+    }
+
+    /// A full disk outlasts the client's timeout, after which it would not learn the reason.
+    private static boolean isRetryable(Result<AppendedBatch> outcome, BrokerException failure) {
+        return failure.reason() == BrokerException.Reason.UNAVAILABLE
+                && !(outcome instanceof Result.Rejected<AppendedBatch> rejected
+                        && rejected.reason() == ProposalOutcome.Reason.DISK_FULL);
     }
 
     private static BrokerException failureOf(Result<AppendedBatch> outcome) {
