@@ -230,7 +230,7 @@ public record GlobalTransaction(
     /// Whether a call had no result. Unless the transaction is parked, a retry is scheduled or in
     /// flight.
     public boolean isStalled() {
-        return activeLegs().anyMatch(BranchLeg::hadNoResult);
+        return !isInDoubt() && activeLegs().anyMatch(BranchLeg::hadNoResult);
     }
 
     /// Whether a call that was first attempted by that time still has no result.
