@@ -106,8 +106,10 @@ final class AdminLifecycles {
         tenant.inNamespace("POST coordination/counters/" + name, "{'add':-1}");
         tenant.inNamespace("PUT coordination/caches/" + name + "/key", "{'value':'v'}");
         tenant.inNamespace("DELETE coordination/caches/" + name + "/key", "");
-        // A removed entry stays until its TTL has passed.
-        String cache = tenant.user().equals(Tenant.ROOT) ? "/mainstay/cache/" + name : "/mainstay";
-        tenant.inNamespace("DELETE coordination/znodes?all=true&path=" + cache, "");
+        if (tenant.user().equals(Tenant.ROOT)) {
+            // A removed entry stays until its TTL has passed, or its namespace is deleted.
+            tenant.inNamespace(
+                    "DELETE coordination/znodes?all=true&path=/mainstay/cache/" + name, "");
+        }
     }
 }

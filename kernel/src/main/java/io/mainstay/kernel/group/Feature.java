@@ -16,7 +16,7 @@ public enum Feature {
 
     /// Messages stop above the disk watermark, and namespaces have the quota `disk-bytes`.
     DISK_LIMITS(FormatLevel.V0_5),
-    /// Deleting a namespace also deletes its root znode, its offsets topic and its key stores.
+    /// Deleting a namespace also deletes its root znode, offsets topic, transactional ids, key stores and old routes.
     NAMESPACE_CLEANUP(FormatLevel.V0_5),
 
     /// The role that reads status and metrics, but no stored data.

@@ -20,6 +20,13 @@ record TreeNamespaceRemover(
     private static final Result<Result.Empty> DONE = new Result.Applied<>(Result.Empty.VALUE);
 
     @Override
+    public long countInternalZnodes(String namespace) {
+        return features.isEnabled(Feature.NAMESPACE_CLEANUP)
+                ? trees.stream().mapToLong(tree -> tree.in(namespace).tree().countInternal()).sum()
+                : 0;
+    }
+
+    @Override
     public CompletableFuture<Result<Result.Empty>> remove(String namespace) {
         CompletableFuture<Result<Result.Empty>> all = CompletableFuture.completedFuture(DONE);
         if (features.isEnabled(Feature.NAMESPACE_CLEANUP)) {

@@ -253,7 +253,7 @@ public final class NamespaceState {
     }
 
     boolean isEmpty() {
-        return tree.count() == ZnodeTree.SYSTEM_ZNODES
+        return tree.count() - tree.countInternal() == ZnodeTree.SYSTEM_ZNODES
                 && locks.heapBytes() + filters.heapBytes() == 0;
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.coordination.tree;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /// An immutable version of the whole znode tree.
@@ -17,6 +18,10 @@ public record ZnodeTree(
 
     /// The number of znodes in the [#empty] tree.
     public static final int SYSTEM_ZNODES = 4;
+
+    private static final String INTERNAL_PARENT = "/mainstay";
+    private static final List<String> INTERNAL_ROOTS =
+            List.of(INTERNAL_PARENT + "/cache", INTERNAL_PARENT + "/gateway");
 
     /// Returns the initial tree of a new cluster: the root and the system znodes. They do not count
     /// as created children, so they use up no sequence numbers.
@@ -55,6 +60,19 @@ public record ZnodeTree(
             start = end + 1;
         }
         return at;
+    }
+
+    /// Counts the znodes that Mainstay keeps for caches and the gateway, which are deleted with their
+    /// namespace. Visits each of them.
+    public long countInternal() {
+        long[] count = {0};
+        INTERNAL_ROOTS.forEach(path -> walk(path, (_, _) -> count[0]++));
+        long roots = INTERNAL_ROOTS.stream().map(this::find).filter(Objects::nonNull).count();
+        boolean isParentInternal =
+                find(INTERNAL_PARENT) instanceof Znode parent
+                        && parent.dataLength() == 0
+                        && parent.children().size() == roots;
+        return count[0] + (isParentInternal ? 1 : 0);
     }
 
     /// Computes the changes from an earlier tree that this one was not derived from. Visits every

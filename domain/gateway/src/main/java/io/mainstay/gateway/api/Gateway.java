@@ -45,6 +45,9 @@ public interface Gateway {
     /// Rolls back to an earlier version.
     CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change);
 
+    /// Removes the routes of a namespace from the earlier versions. Does nothing below format level 7.
+    CompletableFuture<Result<Result.Empty>> forgetNamespace(String namespace);
+
     /// Calls `listener` each time new routes have taken effect.
     void onChange(Runnable listener);
 }

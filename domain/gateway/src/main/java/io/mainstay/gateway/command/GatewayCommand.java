@@ -43,4 +43,9 @@ public sealed interface GatewayCommand {
     /// Rolls back to an earlier version.
     @Tag(4)
     record Restore(AuditInfo audit, long revision) implements GatewayCommand {}
+
+    /// Removes the routes of a namespace from the earlier versions.
+    @Tag(5)
+    @Since(FormatLevel.V0_5)
+    record ForgetNamespace(String namespace) implements GatewayCommand {}
 }

@@ -24,6 +24,9 @@ final class FilterLevels {
 
     /// Returns the format level with which a command enters the log.
     static int levelOf(GatewayCommand command) {
+        if (command instanceof GatewayCommand.ForgetNamespace) {
+            return FormatLevel.V0_5;
+        }
         return hasNewFilter(command) ? FormatLevel.V0_4 : GatewayCommand.LEVEL;
     }
 
@@ -39,7 +42,10 @@ final class FilterLevels {
                     case GatewayCommand.Replace(_, _, RoutePlan plan) -> filtersOf(plan);
                     case GatewayCommand.Put put -> put.route().filters().stream();
                     // These commands carry no filters.
-                    case GatewayCommand.Remove _, GatewayCommand.Restore _ -> Stream.empty();
+                    case GatewayCommand.Remove _,
+                            GatewayCommand.Restore _,
+                            GatewayCommand.ForgetNamespace _ ->
+                            Stream.empty();
                 };
         return filters.map(Clause::name).anyMatch(SINCE_V0_4::contains);
     }

@@ -112,7 +112,8 @@ public final class GatewayDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         GatewayService started =
-                GatewayService.open(context.platform().threads(), groups.meta(), machine);
+                GatewayService.open(
+                        context.platform().threads(), groups.meta(), machine, context.placement());
         service = started;
         context.services().register(Gateway.class, started);
         RaftGroup meta = groups.meta();

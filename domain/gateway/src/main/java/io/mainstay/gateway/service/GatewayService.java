@@ -19,6 +19,8 @@ import io.mainstay.gateway.route.RoutePlanError;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.state.GatewayMachine;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -56,6 +58,7 @@ public final class GatewayService implements Gateway {
     private final StoreMemory memory;
     private volatile long heapBytes;
     private final Threads threads;
+    private final FeatureGate features;
     private final RouteMetrics total = new RouteMetrics();
     private final Map<String, RouteMetrics> metrics = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -67,7 +70,9 @@ public final class GatewayService implements Gateway {
     /// thread.
     private long activeRevision;
 
-    private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
+    private GatewayService(
+            Threads threads, RaftGroup meta, GatewayMachine machine, FeatureGate features) {
+        this.features = features;
         this.machine = machine;
         this.threads = threads;
         this.memory = meta.memory().store(StoreKind.ROUTES);
@@ -76,8 +81,9 @@ public final class GatewayService implements Gateway {
     }
 
     /// @param meta the raft group that runs `machine`
-    static GatewayService open(Threads threads, RaftGroup meta, GatewayMachine machine) {
-        GatewayService service = new GatewayService(threads, meta, machine);
+    static GatewayService open(
+            Threads threads, RaftGroup meta, GatewayMachine machine, FeatureGate features) {
+        GatewayService service = new GatewayService(threads, meta, machine, features);
         service.memory.measureWith(() -> service.heapBytes);
         service.memory.measureNamespacesWith(
                 sink -> PlanAdmission.reportNamespaces(machine.versions().getLast().plan(), sink));
@@ -210,6 +216,14 @@ public final class GatewayService implements Gateway {
     @Override
     public CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change) {
         return propose(new GatewayCommand.Restore(auditInfo(change), revision));
+    }
+
+    @Override
+    public CompletableFuture<Result<Result.Empty>> forgetNamespace(String namespace) {
+        return features.isEnabled(Feature.NAMESPACE_CLEANUP)
+                ? propose(new GatewayCommand.ForgetNamespace(namespace))
+                        .thenApply(result -> result.map(_ -> Result.Empty.VALUE))
+                : CompletableFuture.completedFuture(new Result.Applied<>(Result.Empty.VALUE));
     }
 
     private static AuditInfo auditInfo(ChangeInfo change) {

@@ -13,6 +13,7 @@ import io.mainstay.gateway.command.GatewayCommand.Replace;
 import io.mainstay.gateway.command.GatewayCommand.Restore;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RoutePlan;
+import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -86,7 +87,34 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Result
                                     : addVersion(
                                             offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
                     case Restore restore -> restore(offset, timeMs, restore);
+                    case GatewayCommand.ForgetNamespace(String namespace) -> forget(namespace);
                 });
+    }
+
+    private Result<RouteChange> forget(String namespace) {
+        PlanVersion current = versions.removeLast();
+        List<PlanVersion> earlier = List.copyOf(versions);
+        versions.clear();
+        earlier.forEach(version -> versions.addLast(without(namespace, version)));
+        versions.addLast(current);
+        changed = true;
+        return new Result.Applied<>(new RouteChange(current, List.of(), List.of(), List.of()));
+    }
+
+    private static PlanVersion without(String namespace, PlanVersion version) {
+        RoutePlan plan = version.plan();
+        return new PlanVersion(
+                version.revision(),
+                version.atMs(),
+                version.author(),
+                version.description(),
+                version.digest(),
+                new RoutePlan(
+                        plan.defaultFilters(),
+                        plan.settings(),
+                        plan.routes().stream()
+                                .filter(route -> !RouteNamespaces.of(route).equals(namespace))
+                                .toList()));
     }
 
     private Result<RouteChange> restore(long offset, long timeMs, Restore restore) {

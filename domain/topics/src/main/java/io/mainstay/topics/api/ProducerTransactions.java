@@ -1,6 +1,7 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.Tag;
 
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,7 @@ public interface ProducerTransactions {
     }
 
     /// The outcome of a request.
+    @Encoded
     sealed interface Outcome {}
 
     /// @param producer the id and epoch to use from now on

@@ -17,7 +17,7 @@ import java.util.List;
 ///
 /// @param partition the index in `__consumer_offsets`, not the id of a topic partition
 /// @param base the number of the first record. The command is rejected unless this is the table's
-///     next number, because an earlier record would be missing. -1 [drops][#drop] the table
+///     next number, because an earlier record would be missing. -1 [drops][#drop] the table, and -2 [removes the members][#removeMembers] from all tables
 /// @param producerId the producer whose transaction the records belong to, or whose transaction
 ///     ends; -1 for none
 /// @param end commits or aborts the producer's transaction; such a command has no records
@@ -40,6 +40,19 @@ public record ConsumerGroupCommand(
 
     private static final long DROP_BASE = -1;
 
+    private static final long REMOVE_MEMBERS_BASE = -2;
+
+    /// Returns the command that empties every group of the classic protocol, after a restore. Its
+    /// consumers must then join again, and continue at the committed offsets.
+    public static ConsumerGroupCommand removeMembers() {
+        return new ConsumerGroupCommand(
+                0, REMOVE_MEMBERS_BASE, -1, (short) -1, TransactionEnd.NONE, List.of(), true);
+    }
+
+    public boolean removesMembers() {
+        return base == REMOVE_MEMBERS_BASE;
+    }
+
     /// Returns the command that removes a partition's table.
     public static ConsumerGroupCommand drop(int partition) {
         return new ConsumerGroupCommand(
@@ -52,7 +65,7 @@ public record ConsumerGroupCommand(
 
     /// The format level that a node needs to apply this command.
     public int level() {
-        if (isDrop()) {
+        if (isDrop() || removesMembers()) {
             return FormatLevel.V0_5;
         }
         return deletesPending ? FormatLevel.V0_3 : LEVEL;

@@ -93,12 +93,23 @@ public sealed interface ProducerTransactionCommand {
         }
     }
 
+    /// Removes the transactional ids of a namespace that is being deleted.
+    @Tag(11)
+    @Since(FormatLevel.V0_5)
+    record ForgetNamespace(String namespace) implements ProducerTransactionCommand {
+        @Override
+        public String name() {
+            return "";
+        }
+    }
+
     /// Whether the command is accepted even when the disk is full, because an open transaction
     /// blocks `read_committed` consumers.
     default boolean endsTransaction() {
         return switch (this) {
             case Begin _, Add _, Initialize _, Enlist _ -> false;
-            case End _, Ended _, Decide _, Expire _, Complete _, FenceAll _ -> true;
+            case End _, Ended _, Decide _, Expire _, Complete _, FenceAll _, ForgetNamespace _ ->
+                    true;
         };
     }
 }

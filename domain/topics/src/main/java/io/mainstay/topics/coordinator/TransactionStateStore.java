@@ -109,6 +109,22 @@ public final class TransactionStateStore {
         return write(command, true);
     }
 
+    /// Removes the transactional ids of a namespace from every raft group.
+    public CompletableFuture<Result<Result.Empty>> forgetNamespace(String namespace) {
+        TopicView topic = topicStore.topics().topic(TransactionCoordinator.TOPIC);
+        var command = new ProducerTransactionCommand.ForgetNamespace(namespace);
+        CompletableFuture<Result<Result.Empty>> done = new CompletableFuture<>();
+        GroupResponses.<Outcome>gather(
+                topic == null ? List.of() : topic.raftGroups(),
+                (group, responded) ->
+                        service.write(
+                                group,
+                                EncodedCommand.of(ProducerTransactionCommand.CODEC, command, true),
+                                responded),
+                responses -> done.complete(responses.all().map(_ -> Result.Empty.VALUE)));
+        return done;
+    }
+
     /// Completes when the command is applied on this node.
     private CompletableFuture<Outcome> write(ProducerTransactionCommand command, boolean asLeader) {
         var replica = replicaOf(command.name());

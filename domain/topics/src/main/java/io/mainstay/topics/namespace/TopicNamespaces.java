@@ -49,7 +49,8 @@ public final class TopicNamespaces {
             GroupOwnerStore groupOwners,
             ShareGroupDelivery shares,
             Function<String, ConsumerLag> lag,
-            Function<String, CompletableFuture<Result<TopicView>>> offsetsTopicDeleter) {}
+            Function<String, CompletableFuture<Result<TopicView>>> offsetsTopicDeleter,
+            Function<String, CompletableFuture<Result<Result.Empty>>> transactionalIdDeleter) {}
 
     /// @param stores returns the [NamespacedTopicStore] of a namespace
     public TopicNamespaces(
@@ -74,14 +75,18 @@ public final class TopicNamespaces {
         return known == null ? byName.computeIfAbsent(namespace, this::create) : known;
     }
 
-    /// Deletes the internal topic of an empty namespace that is about to be deleted.
-    public CompletableFuture<Result<Result.Empty>> deleteOffsetsTopic(String namespace) {
-        return view().in(namespace).topic(ConsumerGroupCoordinator.TOPIC) != null
-                        && features.isEnabled(Feature.NAMESPACE_CLEANUP)
-                ? cluster.offsetsTopicDeleter
+    /// Deletes the internal topic and the transactional ids of an empty namespace that is about to be deleted.
+    public CompletableFuture<Result<Result.Empty>> deleteInternalState(String namespace) {
+        if (!features.isEnabled(Feature.NAMESPACE_CLEANUP)) {
+            return CompletableFuture.completedFuture(new Result.Applied<>(Result.Empty.VALUE));
+        }
+        CompletableFuture<Result<Result.Empty>> ids =
+                cluster.transactionalIdDeleter.apply(namespace);
+        return view().in(namespace).topic(ConsumerGroupCoordinator.TOPIC) == null
+                ? ids
+                : cluster.offsetsTopicDeleter
                         .apply(namespace)
-                        .thenApply(result -> result.map(_ -> Result.Empty.VALUE))
-                : CompletableFuture.completedFuture(new Result.Applied<>(Result.Empty.VALUE));
+                        .thenCombine(ids, (topic, last) -> topic.flatMap(_ -> last));
     }
 
     /// Registers a listener for the namespaces whose services have stopped. It must drop those that it

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ProducerTransactionRpcs;
@@ -59,6 +60,7 @@ record TopicServices(
                                 GroupInfo::isData,
                                 _ -> new ProducerTransactionsMachine())
                         .maxPendingBytes(MAX_PENDING_TRANSACTION_BYTES)
+                        .replies(FieldCodec.of(ProducerTransactions.Outcome.class))
                         .query(ProducerTransactionRpcs.BY_PRODUCER)
                         .build(),
                 ReplicatedService.builder(

@@ -44,6 +44,7 @@ import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicDefaults;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
@@ -317,7 +318,8 @@ public final class TopicsDomain implements Domain {
                                 settings,
                                 shareService,
                                 lag::in,
-                                topicStore::deleteOffsetsTopic),
+                                topicStore::deleteOffsetsTopic,
+                                transactionStore::forgetNamespace),
                         stores,
                         limits,
                         context.platform().clock(),
@@ -410,11 +412,15 @@ public final class TopicsDomain implements Domain {
                             true)
                     .addTo(entry, MachineId.PRODUCERS);
             entry.add(MachineId.LOGS, FormatLevel.V0_5, PartitionCommandCodec.allowSequenceGaps());
+            entry.add(
+                    MachineId.CONSUMERS,
+                    FormatLevel.V0_5,
+                    ConsumerGroupCommand.removeMembers().encode());
         }
     }
 
     /// Offsets go back with their records, and committed ones with them. Leader epochs are raft terms, which jump, so consumers detect the
-    /// truncation. A member of a lost generation joins again, and an idempotent producer continues with its next
+    /// truncation. Members of classic groups, whose library may ignore epochs, must join again, and an idempotent producer continues with its next
     /// sequence number. Transactional producers are fenced by [#addRestoreCommands], and decided
     /// transactions complete. Delayed and half messages are pending again, and their check-backs continue.
     @Override

@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.topics.batch.ClassicGroupRecord;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.ConsumerGroupCommand.Entry;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
@@ -87,6 +88,22 @@ final class ConsumerGroupTable {
             }
         }
         return true;
+    }
+
+    /// Makes each classic group empty since this time. Without its record, a group's offsets would
+    /// expire by the time of their commit.
+    void removeMembers(long timeMs) {
+        for (ConsumerGroupRecord record : List.copyOf(latest.values())) {
+            if (ClassicGroupRecord.hasKey(record.key()) && record.value() instanceof byte[] value) {
+                put(
+                        new ConsumerGroupRecord(
+                                record.number(),
+                                -1,
+                                (short) -1,
+                                record.key(),
+                                ClassicGroupRecord.withoutMembers(value, timeMs)));
+            }
+        }
     }
 
     private void put(ConsumerGroupRecord record) {

@@ -67,6 +67,11 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
     /// Replies whether the records were accepted, see [ConsumerGroupCommand#base].
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
+        if (command.removesMembers()) {
+            tables.values().forEach(table -> table.removeMembers(timeMs));
+            heapBytes = tables.values().stream().mapToLong(ConsumerGroupTable::heapBytes).sum();
+            return Applied.of(true);
+        }
         if (command.isDrop()) {
             if (tables.remove(command.partition()) instanceof ConsumerGroupTable dropped) {
                 heapBytes -= dropped.heapBytes();

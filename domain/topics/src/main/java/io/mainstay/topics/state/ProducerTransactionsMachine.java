@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -123,6 +124,8 @@ public final class ProducerTransactionsMachine
                     case Complete complete ->
                             TransactionTransitions.complete(timeMs, current, complete);
                     case ProducerTransactionCommand.FenceAll _ -> fenceAll(timeMs);
+                    case ProducerTransactionCommand.ForgetNamespace(String namespace) ->
+                            forget(namespace);
                     case Begin begin -> LegacyTransactionTransitions.begin(timeMs, current, begin);
                     case Add add -> LegacyTransactionTransitions.add(timeMs, current, add);
                     case End end -> LegacyTransactionTransitions.end(timeMs, current, end);
@@ -138,6 +141,16 @@ public final class ProducerTransactionsMachine
     private Transition fenceAll(long timeMs) {
         producers.replaceAll((_, view) -> TransactionTransitions.fenced(timeMs, view));
         changed.addAll(producers.keySet());
+        return Transition.unchanged(Producer.NONE);
+    }
+
+    private Transition forget(String namespace) {
+        List<String> names =
+                producers.keySet().stream()
+                        .filter(name -> QualifiedName.namespaceOf(name).equals(namespace))
+                        .toList();
+        names.forEach(producers::remove);
+        changed.addAll(names);
         return Transition.unchanged(Producer.NONE);
     }
 

@@ -329,6 +329,11 @@ final class GatewayFixture implements AutoCloseable {
         }
 
         @Override
+        public CompletableFuture<Result<Result.Empty>> forgetNamespace(String namespace) {
+            throw new IllegalStateException("the test changes routes");
+        }
+
+        @Override
         public CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }

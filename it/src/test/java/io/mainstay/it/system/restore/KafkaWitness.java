@@ -173,6 +173,16 @@ final class KafkaWitness implements RestoreWitness.Clients {
     @Override
     public void afterRestore(TestNode node) throws Exception {
         restores++;
+        // A member whose library ignores leader epochs would keep its position.
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            assertThat(
+                            admin.describeConsumerGroups(List.of("witness"))
+                                    .describedGroups()
+                                    .get("witness")
+                                    .get()
+                                    .members())
+                    .isEmpty();
+        }
         awaitConsumed(send("new" + restores + "-", 300 * restores));
         sendWithKcat("new" + restores);
         if (restores == 1) {

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.CoordinationNamespaces;
+import io.mainstay.gateway.api.Gateway;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -47,7 +48,8 @@ public final class AccessRoutes {
                                 context.find(KeyspaceService.class),
                                 context.find(KvStores.class),
                                 context.find(TopicNamespaces.class),
-                                context.find(CoordinationNamespaces.class))
+                                context.find(CoordinationNamespaces.class),
+                                context.find(Gateway.class))
                         .routes());
         return routes;
     }

@@ -13,6 +13,7 @@ import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.CoordinationNamespaces;
+import io.mainstay.gateway.api.Gateway;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -54,6 +55,7 @@ final class NamespaceCalls {
     private final @Nullable KvStores stores;
     private final @Nullable TopicNamespaces topics;
     private final @Nullable CoordinationNamespaces trees;
+    private final @Nullable Gateway gateway;
 
     NamespaceCalls(
             AccessControl access,
@@ -62,7 +64,9 @@ final class NamespaceCalls {
             @Nullable KeyspaceService keyspace,
             @Nullable KvStores stores,
             @Nullable TopicNamespaces topics,
-            @Nullable CoordinationNamespaces trees) {
+            @Nullable CoordinationNamespaces trees,
+            @Nullable Gateway gateway) {
+        this.gateway = gateway;
         this.trees = trees;
         this.topics = topics;
         this.access = access;
@@ -227,6 +231,7 @@ final class NamespaceCalls {
         Consumer<Runnable> loop = request.onLoop(Runnable::run);
         var _ =
                 usage.of(name)
+                        .thenApply(counts -> withoutInternalZnodes(name, counts))
                         .thenCombine(usage.hasTransactions(name), NamespaceCalls::describeData)
                         .whenCompleteAsync(
                                 (data, failure) -> {
@@ -237,6 +242,14 @@ final class NamespaceCalls {
                                     }
                                 },
                                 loop::accept);
+    }
+
+    private Map<String, Long> withoutInternalZnodes(String name, Map<String, Long> counts) {
+        Map<String, Long> own = new LinkedHashMap<>(counts);
+        if (trees != null) {
+            own.merge(Quota.ZNODES.externalName(), -trees.countInternalZnodes(name), Long::sum);
+        }
+        return own;
     }
 
     /// Returns an empty string for an empty namespace.
@@ -261,6 +274,13 @@ final class NamespaceCalls {
             respondInUse(request, name, data);
         } else if (isReferenced(name)) {
             removeFromAccess(request, name);
+        } else if (findBoundUser(name) instanceof String user) {
+            // It would have its role in a new namespace of this name.
+            request.respondError(
+                    409,
+                    "IN_USE",
+                    "user '%s' is bound to namespace '%s'".formatted(user, name),
+                    "deleting a namespace without users");
         } else if (keyspace == null) {
             removeHistory(request, name);
         } else {
@@ -316,6 +336,14 @@ final class NamespaceCalls {
                 || access.networkRules().stream().anyMatch(rule -> rule.namespace().equals(name));
     }
 
+    private @Nullable String findBoundUser(String name) {
+        return access.users().stream()
+                .filter(user -> user.namespaces().contains(name))
+                .map(UserInfo::name)
+                .findFirst()
+                .orElse(null);
+    }
+
     private void onHistoryRemoved(
             AdminRequest request, String name, Result<DocumentWrite> outcome) {
         if (outcome.isApplied()) {
@@ -341,20 +369,31 @@ final class NamespaceCalls {
 
     private void removeRootZnodes(AdminRequest request, String name) {
         if (trees == null) {
-            removeOffsetsTopic(request, name);
+            removeKafkaState(request, name);
         } else {
             request.whenDone(
                     trees.remove(name),
-                    result -> request.respondTo(result, _ -> removeOffsetsTopic(request, name)));
+                    result -> request.respondTo(result, _ -> removeKafkaState(request, name)));
         }
     }
 
-    private void removeOffsetsTopic(AdminRequest request, String name) {
+    private void removeKafkaState(AdminRequest request, String name) {
         if (topics == null) {
+            removeOldRoutes(request, name);
+        } else {
+            request.whenDone(
+                    topics.deleteInternalState(name),
+                    result -> request.respondTo(result, _ -> removeOldRoutes(request, name)));
+        }
+    }
+
+    /// A new namespace of this name must not read them, with their secrets, in the history.
+    private void removeOldRoutes(AdminRequest request, String name) {
+        if (gateway == null) {
             removeFromAccess(request, name);
         } else {
             request.whenDone(
-                    topics.deleteOffsetsTopic(name),
+                    gateway.forgetNamespace(name),
                     result -> request.respondTo(result, _ -> removeFromAccess(request, name)));
         }
     }
