@@ -44,6 +44,9 @@ public final class CommandBatcher<R> {
     /// One buffer for the in-flight proposal and one for the open proposal.
     private static final int MAX_SPARE_BUFFERS = 2;
 
+    /// In place of a term: the command is applied only after the sync.
+    private static final int SYNCED = -1;
+
     /// Commands that are proposed together, with the callback of each.
     private static final class Batch<R> {
         private final Mode mode;
@@ -52,6 +55,9 @@ public final class CommandBatcher<R> {
         private final Proposal proposal;
         private final int term;
         private int bytes;
+
+        /// The term in which all commands may be applied before the sync, or [#SYNCED].
+        private int unsyncedTerm = SYNCED;
 
         /// The commands and bytes already reported to the group commit.
         private int reportedCommands;
@@ -186,7 +192,14 @@ public final class CommandBatcher<R> {
             done.accept(failures.rejected(CHAIN_BROKEN));
         } else {
             Mode mode = freeing ? Mode.SUBMIT_FREEING : Mode.SUBMIT;
-            add(level, command.remaining(), to -> to.put(command.duplicate()), mode, chain, done);
+            add(
+                    level,
+                    command.remaining(),
+                    to -> to.put(command.duplicate()),
+                    mode,
+                    SYNCED,
+                    chain,
+                    done);
         }
     }
 
@@ -223,7 +236,17 @@ public final class CommandBatcher<R> {
     /// @param writer writes exactly that many bytes into the given buffer. It must not block or
     ///     throw, because other callers wait for it
     public void submit(int level, int bytes, Consumer<ByteBuffer> writer, Consumer<R> done) {
-        add(level, bytes, writer, Mode.SUBMIT, null, done);
+        add(level, bytes, writer, Mode.SUBMIT, SYNCED, null, done);
+    }
+
+    /// Like [#submit(int,int,Consumer,Consumer)], but at [Durability#LEADER_MEMORY] unless the command
+    /// shares its proposal with one that needs a sync. Separate proposals would cost each of those a
+    /// sync of its own.
+    ///
+    /// @param term a term that this node leads; the command is never applied unsynced in another
+    public void submitUnsynced(
+            int term, int level, int bytes, Consumer<ByteBuffer> writer, Consumer<R> done) {
+        add(level, bytes, writer, Mode.SUBMIT, term, null, done);
     }
 
     /// Max bytes of a command. Callers check sizes that clients control against it.
@@ -316,7 +339,14 @@ public final class CommandBatcher<R> {
     }
 
     private void add(int level, ByteBuffer command, Mode mode, Consumer<R> done) {
-        add(level, command.remaining(), to -> to.put(command.duplicate()), mode, null, done);
+        add(
+                level,
+                command.remaining(),
+                to -> to.put(command.duplicate()),
+                mode,
+                SYNCED,
+                null,
+                done);
     }
 
     private void add(
@@ -324,6 +354,7 @@ public final class CommandBatcher<R> {
             int bytes,
             Consumer<ByteBuffer> writer,
             Mode mode,
+            int unsyncedTerm,
             @Nullable Chain chain,
             Consumer<R> done) {
         if (bytes > MAX_SMALL_COMMAND_BYTES) {
@@ -359,6 +390,7 @@ public final class CommandBatcher<R> {
             writer.accept(open.proposal.addInPlace(machine, level, bytes));
             open.add(done, chain, group);
             open.bytes += bytes;
+            open.unsyncedTerm = !fits || open.unsyncedTerm == unsyncedTerm ? unsyncedTerm : SYNCED;
             if (!fits) {
                 waiting.add(open);
             }
@@ -430,6 +462,12 @@ public final class CommandBatcher<R> {
                 onComplete(next, CHAIN_BROKEN);
                 return;
             }
+        }
+        if (next.unsyncedTerm != SYNCED) {
+            next.proposal.durability(Durability.LEADER_MEMORY);
+            next.proposal.onlyInTerm(next.unsyncedTerm);
+            group.propose(next.proposal);
+            return;
         }
         switch (next.mode) {
             case SUBMIT -> group.submit(next.proposal, false);

@@ -19,6 +19,9 @@ public enum Durability implements NumberedEnum {
     /// outcome are visible before they are on disk.
     LEADER_MEMORY(3);
 
+    /// The time after which the sync of a [#LEADER_MEMORY] entry starts at the latest.
+    public static final long MAX_SYNC_DELAY_MS = 100;
+
     private final int number;
 
     Durability(int number) {

@@ -96,6 +96,11 @@ public interface StateMachine<C, R> {
     /// @param timeMs the leader's Unix time in milliseconds, never decreasing
     Applied<R> apply(long offset, long timeMs, C command);
 
+    /// Called on every replica before the first entry of a term is applied, and so before its leader
+    /// serves. A power failure may have lost the last [Durability#LEADER_MEMORY] entries of the
+    /// previous term.
+    default void onNewTerm() {}
+
     /// Publishes immutable views. Called after one or more entries were applied; `appliedOffset` is
     /// the last of them. After a rebuild it is not called until the state has caught up with the
     /// last published offset.

@@ -110,7 +110,7 @@ public final class FaultMix {
 
     /// Log bytes after which a group takes a snapshot, randomized between 0.5 and 1.5 times this
     /// value.
-    int snapshotBytes = 20_000;
+    public int snapshotBytes = 20_000;
 
     /// Payload bytes in one entry of a large command.
     public int chunkBytes = LargeCommands.CHUNK_BYTES;

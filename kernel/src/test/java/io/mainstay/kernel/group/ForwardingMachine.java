@@ -61,6 +61,11 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
+    public void onNewTerm() {
+        machine.onNewTerm();
+    }
+
+    @Override
     public void publish(long appliedOffset) {
         machine.publish(appliedOffset);
     }

@@ -399,6 +399,9 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
                 // The next round reports the loss first.
                 return BATCHES_PER_ROUND;
             }
+            if (batch.epoch != lastEpoch) {
+                machines.onNewTerm();
+            }
             largeCommandReader.onBatch(batch.epoch);
             boolean wasIncomplete = largeCommandReader.isIncomplete();
             if (!batch.control) {

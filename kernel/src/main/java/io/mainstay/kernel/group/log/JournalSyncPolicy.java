@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.log;
 
+import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -10,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 /// which bounds the latency of the next waiter. Confined to the driver thread.
 public final class JournalSyncPolicy {
 
-    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_DELAY_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(Durability.MAX_SYNC_DELAY_MS);
     private static final long MAX_UNSYNCED_BYTES = 4 << 20;
 
     private final Journal journal;

@@ -236,6 +236,11 @@ public final class StateMachineSet {
         byNumber.values().forEach(machine -> machine.publish(appliedOffset));
     }
 
+    /// See [StateMachine#onNewTerm].
+    public void onNewTerm() {
+        byNumber.values().forEach(StateMachine::onNewTerm);
+    }
+
     /// Streams the snapshot, so that a large state is never buffered in the heap. Each state
     /// machine is serialized twice, because its length precedes its section.
     public void snapshot(StateMachine.SnapshotSink sink) {
