@@ -35,7 +35,10 @@ public enum Feature {
     SCOPED_HALF_MESSAGES(FormatLevel.V0_5),
 
     /// The publisher name of a deduplicated message is scoped to its user.
-    SCOPED_PUBLISHERS(FormatLevel.V0_5);
+    SCOPED_PUBLISHERS(FormatLevel.V0_5),
+
+    /// A topic or queue with one replica can acknowledge messages before they are synced.
+    ASYNC_FLUSH(FormatLevel.V0_5);
 
     private final int level;
 

@@ -2,6 +2,7 @@ package io.mainstay.server.config;
 
 import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.Check;
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
@@ -258,6 +259,7 @@ public final class SettingsCatalog {
                         0,
                         10_000,
                         "Group commit delay: under many concurrent changes, from one client or several, each may wait this long to share a sync; one or two at a time never wait. 0: no delay, which uses more CPU."));
+        to.add(FlushMode.DEFAULT);
         to.add(
                 Setting.number(
                         "threads.data-shards",

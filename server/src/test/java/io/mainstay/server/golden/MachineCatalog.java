@@ -233,7 +233,7 @@ final class MachineCatalog {
                                     PartitionCommand.class,
                                     PayloadCommands::encode,
                                     PartitionCommandCodec::level)
-                            .withExamples(PayloadCommands.ROLLED_BACK_HALF_MESSAGE),
+                            .withExamples(PayloadCommands.PARTITION_EXAMPLES),
                     GoldenMachine.of(
                             ConsumerGroupsMachine::new,
                             ConsumerGroupCommand.class,

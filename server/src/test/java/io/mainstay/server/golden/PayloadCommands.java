@@ -19,7 +19,7 @@ final class PayloadCommands {
 
     private static final int MAX_BYTES = 4_096;
 
-    static final List<PartitionCommand> ROLLED_BACK_HALF_MESSAGE =
+    static final List<PartitionCommand> PARTITION_EXAMPLES =
             List.of(
                     new PartitionCommand.Open(77),
                     new PartitionCommand.Defer(
@@ -31,7 +31,8 @@ final class PayloadCommands {
                                             Hold.halfMessage(0, 5, 6), 112, BatchHeader.BYTES)),
                             null),
                     new PartitionCommand.Decide(
-                            77, PartitionCommand.Decision.ROLL_BACK_AFTER_CHECK, 1, 5, 1_000));
+                            77, PartitionCommand.Decision.ROLL_BACK_AFTER_CHECK, 1, 5, 1_000),
+                    new PartitionCommand.ReserveOffsets(77, 10_000));
 
     private PayloadCommands() {}
 
@@ -88,6 +89,8 @@ final class PayloadCommands {
             case PartitionCommand.ExpireProducers c ->
                     PartitionCommandCodec.expireProducers(c.idleMs());
             case PartitionCommand.AllowSequenceGaps _ -> PartitionCommandCodec.allowSequenceGaps();
+            case PartitionCommand.ReserveOffsets c ->
+                    PartitionCommandCodec.reserveOffsets(c.partition(), c.count());
             case PartitionCommand.Truncate c ->
                     PartitionCommandCodec.truncate(c.partition(), c.from());
             case PartitionCommand.Rewrite c ->

@@ -1,12 +1,14 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.FlushMode;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.List;
 
 /// The settings of a topic: the keys of Kafka 4.4, with its types and defaults, and Mainstay's own
-/// `delayed.delivery.enable` and `rocketmq.*`.
+/// `delayed.delivery.enable`, `flush.mode` and `rocketmq.*`.
 ///
 /// The ranges are also Kafka's, except that eight settings accept further values. Keys for
 /// Kafka's segment files and replica moves are stored and reported because tools
@@ -93,6 +95,11 @@ public enum TopicSetting {
             AllowedValues.SWITCH,
             "false",
             "Whether Kafka producers may delay records with the headers mainstay-delay-ms and mainstay-deliver-at."),
+    FLUSH_MODE(
+            "flush.mode",
+            AllowedValues.words(Kind.CHOICE, FlushMode.SYNC, FlushMode.ASYNC),
+            FlushMode.SYNC,
+            "Whether records are acknowledged after they are synced, or before (async), so that a power failure can lose the latest ones. Only for topics with one replica."),
     ROCKETMQ_MESSAGE_TYPE(
             "rocketmq.message.type",
             AllowedValues.words(
@@ -234,6 +241,7 @@ public enum TopicSetting {
     /// Whether Kafka lacks this key.
     public boolean isExtension() {
         return this == DELAYED_DELIVERY_ENABLE
+                || this == FLUSH_MODE
                 || this == ROCKETMQ_MESSAGE_TYPE
                 || this == ROCKETMQ_ORDER;
     }

@@ -1,5 +1,6 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.memory.HeapSize;
@@ -94,6 +95,11 @@ public record TopicView(
     /// Whether `cleanup.policy` includes `compact`.
     public boolean isCompacted() {
         return setting(TopicSetting.CLEANUP_POLICY).contains("compact");
+    }
+
+    /// Whether `flush.mode` is `async`.
+    public boolean isFlushedAsync() {
+        return setting(TopicSetting.FLUSH_MODE).equals(FlushMode.ASYNC);
     }
 
     /// Returns the effective value of a numeric setting.

@@ -79,6 +79,12 @@ public sealed interface PartitionCommand {
     /// Lets every producer skip sequence numbers once, because a restore has lost its latest batches.
     record AllowSequenceGaps() implements PartitionCommand {}
 
+    /// Announces that up to `count` offsets of the partition may be visible before they are synced. The
+    /// next term skips that many, so that no offset of a lost record is used again.
+    ///
+    /// @param count 0 releases the reservation
+    record ReserveOffsets(long partition, int count) implements PartitionCommand {}
+
     /// Stores a batch that a compaction pass has rewritten. Its records keep their offsets.
     /// Consumers see it once the pass finishes.
     ///

@@ -14,6 +14,7 @@ import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
 import io.mainstay.topics.command.PartitionCommand.Release;
+import io.mainstay.topics.command.PartitionCommand.ReserveOffsets;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
@@ -27,6 +28,7 @@ import java.util.List;
 /// ```
 /// kind (1) | partition (8) | append:   leaderEpoch (4) | end (1) | batch
 ///                          | truncate: from (8)
+///                          | reserve offsets: count (4)
 ///                          | rewrite:  pass (4) | batch
 ///                          | finish compaction: pass (4) | start (8) | end (8) | batches (4)
 ///                          | checked append: leaderEpoch (4) | check << 4 + end (1) | batch
@@ -50,6 +52,7 @@ public final class PartitionCommandCodec {
     private static final byte CHECKED_APPEND = 16;
     private static final byte EXPIRE_PRODUCERS = 32;
     private static final byte ALLOW_SEQUENCE_GAPS = 33;
+    private static final byte RESERVE_OFFSETS = 34;
     private static final int CHECK_SHIFT = 4;
     private static final int END_MASK = 0x0f;
     private static final int HEADER_BYTES = 9;
@@ -76,7 +79,7 @@ public final class PartitionCommandCodec {
                         default -> FormatLevel.V0_3;
                     };
             case ExpireProducers _ -> FormatLevel.V0_4;
-            case AllowSequenceGaps _ -> FormatLevel.V0_5;
+            case AllowSequenceGaps _, ReserveOffsets _ -> FormatLevel.V0_5;
             default -> LEVEL;
         };
     }
@@ -123,6 +126,12 @@ public final class PartitionCommandCodec {
 
     public static ByteBuffer allowSequenceGaps() {
         return ByteBuffer.wrap(new byte[] {ALLOW_SEQUENCE_GAPS});
+    }
+
+    public static ByteBuffer reserveOffsets(long partition, int count) {
+        return header(RESERVE_OFFSETS, partition, HEADER_BYTES + Integer.BYTES)
+                .putInt(count)
+                .flip();
     }
 
     public static ByteBuffer truncate(long partition, long from) {
@@ -242,6 +251,7 @@ public final class PartitionCommandCodec {
             case OPEN -> new Open(partition);
             case DELETE -> new Delete(partition);
             case TRUNCATE -> new Truncate(partition, rest.getLong());
+            case RESERVE_OFFSETS -> new ReserveOffsets(partition, rest.getInt());
             case REWRITE -> {
                 int pass = rest.getInt();
                 yield new Rewrite(

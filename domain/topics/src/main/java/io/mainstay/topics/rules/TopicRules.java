@@ -1,6 +1,7 @@
 package io.mainstay.topics.rules;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.placement.DataGroups;
@@ -54,9 +55,14 @@ public final class TopicRules {
     /// Returns why the entries of [TopicDefaults#SETTING] are invalid; empty if they are valid.
     public static Optional<String> validateDefaults(List<String> entries) {
         try {
-            return Optional.ofNullable(
-                            validateSettings(TopicDefaults.parse(entries).settings(), Map.of()))
-                    .map(Result.Rejected::message);
+            Map<String, String> settings = TopicDefaults.parse(entries).settings();
+            String flushMode = TopicSetting.FLUSH_MODE.key();
+            return settings.containsKey(flushMode)
+                    ? Optional.of(
+                            "the default of %s is set by %s"
+                                    .formatted(flushMode, FlushMode.DEFAULT.key()))
+                    : Optional.ofNullable(validateSettings(settings, Map.of()))
+                            .map(Result.Rejected::message);
         } catch (IllegalArgumentException malformed) {
             return Optional.of(String.valueOf(malformed.getMessage()));
         }

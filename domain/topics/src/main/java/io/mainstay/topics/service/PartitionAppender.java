@@ -333,7 +333,14 @@ final class PartitionAppender {
                 leaderEpoch,
                 batch,
                 topic.setting(TopicSetting.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime"),
+                topic.isFlushedAsync() && !needsSync(BatchHeader.read(batch), checks),
                 checks,
                 done);
+    }
+
+    /// Transactions are synced in every flush mode. So are the node's own batches with a producer id,
+    /// which move the messages of a queue transaction or a handoff exactly once.
+    private static boolean needsSync(BatchHeader header, @Nullable Checks checks) {
+        return header.isTransactional() || (header.hasProducer() && checks == null);
     }
 }

@@ -9,12 +9,14 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.DeferredBatch;
 import io.mainstay.topics.command.HeldCommandCodec;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// The local replica of one raft group that hosts partitions. Proposes their commands and gives
@@ -48,6 +51,9 @@ final class PartitionRaftGroup implements AutoCloseable {
     private final MinInSyncGuard inSyncGuard;
     private final Collection<MinInSyncGuard> stoppedGuards;
 
+    /// Those of the term that this replica leads.
+    private volatile @Nullable OffsetReservations reservations;
+
     PartitionRaftGroup(
             Replica<PartitionsMachine, Result<AppendedBatch>> replica,
             ServiceRuntime runtime,
@@ -63,6 +69,22 @@ final class PartitionRaftGroup implements AutoCloseable {
         replica.every(GUARD_POLL_INTERVAL, inSyncGuard::poll);
         this.commands =
                 new CommandBatcher<>(group, MachineId.LOGS, MAX_PENDING_BYTES, new FailureMapper());
+        replica.onLeader(this::startReservations);
+    }
+
+    private AutoCloseable startReservations(LeaderContext<?, ?> leader) {
+        var started = new OffsetReservations(leader.term(), commands);
+        leader.every(OffsetReservations.IDLE_INTERVAL, started::releaseIdle);
+        leader.beforeTransfer(started::releaseAll);
+        reservations = started;
+        return () -> reservations = null;
+    }
+
+    /// See [OffsetReservations#releaseAll].
+    CompletableFuture<?> releaseOffsets() {
+        return reservations instanceof OffsetReservations current
+                ? current.releaseAll()
+                : CompletableFuture.allOf();
     }
 
     RaftGroup group() {
@@ -139,11 +161,13 @@ final class PartitionRaftGroup implements AutoCloseable {
     /// Appends a record batch. It is copied once, directly into the proposal's buffer.
     ///
     /// @param logAppendTime whether its records get their arrival time as timestamp
+    /// @param isAsync whether it may be acknowledged before the sync
     void append(
             long partition,
             int leaderEpoch,
             ByteBuffer batch,
             boolean logAppendTime,
+            boolean isAsync,
             @Nullable Checks checks,
             Consumer<Result<AppendedBatch>> done) {
         long status = group.timeMs();
@@ -151,9 +175,9 @@ final class PartitionRaftGroup implements AutoCloseable {
             appendLarge(partition, leaderEpoch, batch, logAppendTime, checks, done);
             return;
         }
-        commands.submit(
-                checks == null ? PartitionCommandCodec.LEVEL : checks.sequence().level(),
-                PartitionCommandCodec.APPEND_BYTES + batch.remaining(),
+        int level = checks == null ? PartitionCommandCodec.LEVEL : checks.sequence().level();
+        int bytes = PartitionCommandCodec.APPEND_BYTES + batch.remaining();
+        Consumer<ByteBuffer> writer =
                 to -> {
                     PartitionCommandCodec.append(
                             to, partition, leaderEpoch, TransactionEnd.NONE, batch);
@@ -164,8 +188,17 @@ final class PartitionRaftGroup implements AutoCloseable {
                         BatchRules.setLogAppendTime(
                                 to.position(PartitionCommandCodec.APPEND_BYTES), status);
                     }
-                },
-                done);
+                };
+        if (isAsync
+                && !group.isReplicated()
+                && reservations instanceof OffsetReservations current
+                && current.tryAcquire(
+                                partition, BatchHeader.read(batch).lastOffsetDelta() + 1, done)
+                        instanceof Consumer<Result<AppendedBatch>> releasing) {
+            commands.submitUnsynced(current.term(), level, bytes, writer, releasing);
+        } else {
+            commands.submit(level, bytes, writer, done);
+        }
     }
 
     private void appendLarge(

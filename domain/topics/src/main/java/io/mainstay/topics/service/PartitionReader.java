@@ -14,6 +14,7 @@ import io.mainstay.topics.api.ReadOutcome.OutOfRange;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.batch.EmptyBatch;
 import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
@@ -144,6 +145,11 @@ final class PartitionReader {
         PayloadStore payloads = group.payloads(view.id());
         if (view.isIndexedInHeap(offset)) {
             List<BatchLocation> locations = splitAtLargeBatch(view.batches(offset, end, maxBytes));
+            if (locations.isEmpty()) {
+                StoredRecords gap = EmptyBatch.between(offset, end, view.epochOf(offset));
+                done.accept(new Found(offsets, gap, List.of()));
+                return;
+            }
             List<ByteBuffer> cached = cachedPrefix(payloads, locations);
             if (!cached.isEmpty()) {
                 StoredRecords records = StoredBatches.of(view, locations, cached);

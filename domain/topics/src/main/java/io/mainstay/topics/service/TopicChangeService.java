@@ -64,6 +64,7 @@ final class TopicChangeService {
     private final TopicsMachine topics;
     private final Function<TopicView, CompletableFuture<Void>> awaitOpen;
     private final ReplicationStatus replicas;
+    private final TopicFlushPolicy flush;
     private final GroupProvisioner provisioner;
     private final AssignedGroupProvisioner assignedGroups;
     private final PreferredLeaderElector elector;
@@ -82,6 +83,7 @@ final class TopicChangeService {
             TopicsMachine topics,
             Function<TopicView, CompletableFuture<Void>> awaitOpen,
             ReplicationStatus replicas,
+            TopicFlushPolicy flush,
             GroupProvisioner provisioner,
             AssignedGroupProvisioner assignedGroups,
             PreferredLeaderElector elector) {
@@ -99,20 +101,23 @@ final class TopicChangeService {
         this.topics = topics;
         this.awaitOpen = awaitOpen;
         this.replicas = replicas;
+        this.flush = flush;
         this.changes = new CommandWriter<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES);
     }
 
     CompletableFuture<Result<TopicView>> dryRun(TopicChange change) {
         Result<TopicView> rejected = validate(change);
         return CompletableFuture.completedFuture(
-                rejected == null ? topics.dryRun(command(withoutFactor(change))) : rejected);
+                rejected == null
+                        ? topics.dryRun(command(withoutFactor(flush.withDefault(change))))
+                        : rejected);
     }
 
     private static TopicChange withoutFactor(TopicChange change) {
         return change instanceof TopicChange.Create create ? create.withFactor(0) : change;
     }
 
-    private static boolean isInternal(TopicChange change) {
+    static boolean isInternal(TopicChange change) {
         String name = QualifiedName.nameOf(change.name());
         return name.equals(ConsumerGroupCoordinator.TOPIC)
                 || name.equals(TransactionCoordinator.TOPIC);
@@ -123,6 +128,9 @@ final class TopicChangeService {
         TopicView current = topics.view().topic(change.name());
         Result<TopicView> rejected =
                 internal != null ? internal : TopicRules.validate(change, current);
+        if (rejected == null) {
+            rejected = flush.validate(change, current);
+        }
         return rejected != null
                 ? rejected
                 : TopicTierRules.validate(
@@ -204,11 +212,12 @@ final class TopicChangeService {
     }
 
     CompletableFuture<Result<TopicView>> change(
-            TopicChange change, List<List<Integer>> assignment) {
-        Result<TopicView> rejected = validate(change);
+            TopicChange request, List<List<Integer>> assignment) {
+        Result<TopicView> rejected = validate(request);
         if (rejected != null) {
             return CompletableFuture.completedFuture(rejected);
         }
+        TopicChange change = flush.withDefault(request);
         if (change instanceof TopicChange.Grow
                 && topics.view().topic(change.name()) instanceof TopicView topic) {
             return place(change, replicas.factor(topic), assignment, ASSIGNMENT_ATTEMPTS);

@@ -123,6 +123,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
             ReplicaTracker replicas,
+            TopicFlushPolicy flush,
             GroupProvisioner provisioner,
             AssignedGroupProvisioner assignedGroups,
             PreferredLeaderElector elector) {
@@ -160,6 +161,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         topics,
                         topic -> offsets.awaitOpen(topic, reconciler.open(topic)),
                         replicas,
+                        flush,
                         provisioner,
                         assignedGroups,
                         elector);

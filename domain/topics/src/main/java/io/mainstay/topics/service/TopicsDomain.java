@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.BacklogTrend;
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
@@ -68,8 +69,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
@@ -78,6 +81,7 @@ public final class TopicsDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final DomainContext context;
     private final NamespaceLimits limits;
@@ -190,6 +194,10 @@ public final class TopicsDomain implements Domain {
                         data.partitions(),
                         brokers::remoteEndpoints,
                         replicas,
+                        new TopicFlushPolicy(
+                                FlushMode.isAsyncByDefault(context.settings()),
+                                context.placement(),
+                                replicas),
                         (factor, pool) ->
                                 context.services()
                                         .get(GroupProvisioner.class)
@@ -431,8 +439,21 @@ public final class TopicsDomain implements Domain {
         }
     }
 
+    /// Without this, the next start would skip the reserved offsets as after a crash.
+    private static void releaseOffsets(TopicStoreService topicStore) {
+        CompletableFuture.allOf(
+                        topicStore.partitionGroups().stream()
+                                .map(PartitionRaftGroup::releaseOffsets)
+                                .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
     @Override
     public void close() {
+        if (service != null) {
+            releaseOffsets(service);
+        }
         if (streams != null) {
             streams.close();
         }

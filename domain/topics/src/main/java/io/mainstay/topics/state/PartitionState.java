@@ -214,6 +214,13 @@ final class PartitionState {
         }
     }
 
+    /// Moves the log end past the offsets of records that a power failure may have lost. Their producers
+    /// continue with later sequence numbers.
+    void skipOffsets(int count) {
+        end += count;
+        allowSequenceGaps();
+    }
+
     void allowSequenceGaps() {
         producers.values().forEach(ProducerState::allowGap);
     }

@@ -25,6 +25,7 @@ import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
 import io.mainstay.topics.command.PartitionCommand.Release;
+import io.mainstay.topics.command.PartitionCommand.ReserveOffsets;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.Truncate;
 import io.mainstay.topics.command.PartitionCommandCodec;
@@ -67,7 +68,10 @@ public final class PartitionsMachine
     /// Held batches do not expire with any topic's records.
     private static final long HELD_STORAGE_CLASS = (1L << 32) - 1;
 
-    private static final int SNAPSHOT_VERSION = HeldBatches.WITH_ROLLED_BACK;
+    /// The first snapshot version with reserved offsets, which follow the held batches.
+    private static final int WITH_RESERVED_OFFSETS = HeldBatches.WITH_ROLLED_BACK + 1;
+
+    private static final int SNAPSHOT_VERSION = WITH_RESERVED_OFFSETS;
     private static final Rejected<AppendedBatch> NOT_HELD =
             new Rejected<>(AppendError.INVALID, "The batch is not held");
     private static final Result<AppendedBatch> DONE = new Result.Applied<>(new Stored(-1, -1));
@@ -86,6 +90,9 @@ public final class PartitionsMachine
     private final NavigableMap<Long, HeldSummary> heldSummaries = new ConcurrentSkipListMap<>();
     private volatile Runnable decisionListener = () -> {};
     private boolean hasDecisions;
+
+    /// The counts of the current term's [ReserveOffsets], by partition.
+    private final TreeMap<Long, Integer> reservedOffsets = new TreeMap<>();
 
     /// By partition, without zeros.
     private final Map<Long, Long> producerBytesByPartition = new ConcurrentHashMap<>();
@@ -264,6 +271,7 @@ public final class PartitionsMachine
                 if (partition != null) {
                     partition.drop();
                 }
+                reservedOffsets.remove(id);
                 if (held.remove(id) instanceof HeldBatches batches) {
                     batches.forEachHandle(store::free);
                 }
@@ -283,6 +291,13 @@ public final class PartitionsMachine
                 partitions.values().forEach(PartitionState::allowSequenceGaps);
                 yield DONE;
             }
+            case ReserveOffsets(long id, int count) -> {
+                if (!partitions.containsKey(id)) {
+                    yield new Rejected<>(AppendError.NO_PARTITION, "The partition does not exist");
+                }
+                reservedOffsets.compute(id, (_, _) -> count > 0 ? count : null);
+                yield DONE;
+            }
             case ExpireProducers(long idleMs) -> {
                 partitions.values().stream()
                         .filter(partition -> partition.expireProducers(timeMs, idleMs))
@@ -298,6 +313,18 @@ public final class PartitionsMachine
                         partitions.get(done.partition()), p -> p.finishCompaction(done));
             }
         };
+    }
+
+    @Override
+    public void onNewTerm() {
+        reservedOffsets.forEach(
+                (id, count) ->
+                        Check.present(
+                                        partitions.get(id),
+                                        "A deleted partition has reserved offsets")
+                                .skipOffsets(count));
+        changed.addAll(reservedOffsets.keySet());
+        reservedOffsets.clear();
     }
 
     private void findIdleProducers() {
@@ -402,6 +429,14 @@ public final class PartitionsMachine
                     out.put(id);
                     batches.write(out, withHandles);
                 });
+        if (writtenVersion() >= WITH_RESERVED_OFFSETS) {
+            out.put(reservedOffsets.size());
+            reservedOffsets.forEach(
+                    (id, count) -> {
+                        out.put(id);
+                        out.put(count);
+                    });
+        }
         out.flush();
     }
 
@@ -433,6 +468,12 @@ public final class PartitionsMachine
         for (long left = version >= WITH_HELD_BATCHES ? section.getLong() : 0; left > 0; left--) {
             held.put(section.getLong(), HeldBatches.read(version, section, store));
         }
+        reservedOffsets.clear();
+        for (long left = version >= WITH_RESERVED_OFFSETS ? section.getLong() : 0;
+                left > 0;
+                left--) {
+            reservedOffsets.put(section.getLong(), (int) section.getLong());
+        }
         List<Long> handles = new ArrayList<>();
         held.values().forEach(batches -> batches.forEachHandle(handles::add));
         partitions.values().forEach(partition -> partition.forEachHandle(handles::add));
@@ -442,6 +483,11 @@ public final class PartitionsMachine
     @Override
     public int snapshotVersion() {
         return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public int writtenVersion() {
+        return reservedOffsets.isEmpty() ? HeldBatches.WITH_ROLLED_BACK : WITH_RESERVED_OFFSETS;
     }
 
     @Override

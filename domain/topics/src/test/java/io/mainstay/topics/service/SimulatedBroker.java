@@ -2,6 +2,8 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.Proposal;
@@ -94,6 +96,7 @@ final class SimulatedBroker {
         host.groups().addReplicaListener(directory);
         host.every(100 * MS, directory::tick);
         BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
+        var replicas = new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT);
         topicStore =
                 new TopicStoreService(
                         platform,
@@ -104,7 +107,8 @@ final class SimulatedBroker {
                         topics,
                         data.partitions(),
                         others::remoteEndpoints,
-                        new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT),
+                        replicas,
+                        new TopicFlushPolicy(false, FeatureGate.at(FormatLevel.NEWEST), replicas),
                         (_, _) -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR),
                         (_, _) -> CompletableFuture.completedFuture(1),
                         new PreferredLeaderElector(
