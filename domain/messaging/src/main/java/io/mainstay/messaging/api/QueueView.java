@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -38,6 +39,9 @@ public record QueueView(
     /// The exchange that leads to `ActiveMQ.DLQ`.
     public static final String JMS_DEAD_LETTER_EXCHANGE = "jms.dead-letters";
 
+    /// The argument with the queue's [FlushMode].
+    public static final String FLUSH_MODE = "x-flush-mode";
+
     /// The queue argument with the id of an MQTT session or shared subscription.
     public static final String MQTT_OWNER = "x-mqtt-owner";
 
@@ -63,6 +67,11 @@ public record QueueView(
     /// Whether a JMS client created the queue.
     public boolean isJms() {
         return JMS_COLOCATION.equals(arguments.get(COLOCATE_WITH));
+    }
+
+    /// Whether the queue has chosen to confirm persistent messages before they are synced.
+    public boolean isFlushedAsync() {
+        return type != Type.STREAM && FlushMode.ASYNC.equals(arguments.get(FLUSH_MODE));
     }
 
     public boolean isExclusive() {

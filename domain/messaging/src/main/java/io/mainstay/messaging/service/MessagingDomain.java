@@ -1,6 +1,7 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.BacklogTrend;
+import io.mainstay.common.FlushMode;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
@@ -35,6 +36,7 @@ import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
+import io.mainstay.messaging.topology.rules.QueueFlushPolicy;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -186,6 +188,11 @@ public final class MessagingDomain implements Domain {
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
         messaging.setFeatures(context.placement());
+        service.setFlushPolicy(
+                new QueueFlushPolicy(
+                        FlushMode.isAsyncByDefault(context.settings()),
+                        context.placement(),
+                        messaging.groupAccess()::isSingleNode));
         messaging.setClusterClock(context.services().get(ClusterClock.class));
         if (!messaging.start(
                 context.services().get(ServiceRuntime.class),

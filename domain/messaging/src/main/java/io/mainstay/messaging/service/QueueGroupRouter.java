@@ -159,6 +159,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     }
 
     @Override
+    public boolean isSingleNode() {
+        return nodes.isSingleNode();
+    }
+
+    @Override
     public ThrottledQueues throttledQueues() {
         return throttledQueues;
     }

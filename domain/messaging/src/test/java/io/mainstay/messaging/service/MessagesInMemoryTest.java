@@ -2,6 +2,8 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.QueueSession;
@@ -11,6 +13,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.topology.rules.QueueFlushPolicy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +153,28 @@ class MessagesInMemoryTest {
                 .isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(nonDurable)).isEqualTo(large);
         syncPermit.release();
+    }
+
+    @Test
+    void persistentMessageWaitsForNoSyncOnlyIfAllItsQueuesFlushAsynchronously() throws Exception {
+        broker.topology.setFlushPolicy(
+                new QueueFlushPolicy(false, FeatureGate.at(FormatLevel.NEWEST), () -> true));
+        QueueView async = broker.declare("async", true, Map.of("x-flush-mode", "async"));
+        QueueView synced = broker.declare("synced", true, Map.of());
+        QueueView nonDurable = broker.declare("passing", false, Map.of());
+        // The first delivery waits for its reservation.
+        awaitOutcome(publish("first", true, async, synced));
+        assertThat(take(async)).isEqualTo("first");
+
+        syncPermit.acquire();
+        assertThat(awaitOutcome(publish("m", true, async))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(take(async)).isEqualTo("m");
+        CompletableFuture<PublishOutcome> toBoth = publish("both", true, async, synced);
+        assertThat(awaitOutcome(publish("m", true, nonDurable)))
+                .isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(toBoth).isNotDone();
+        syncPermit.release();
+        assertThat(awaitOutcome(toBoth)).isEqualTo(PublishOutcome.CONFIRMED);
     }
 
     @Test

@@ -79,6 +79,16 @@ public final class PublishTargets {
         return Durability.LEADER_MEMORY;
     }
 
+    /// Whether all queues [are flushed asynchronously][QueueView#isFlushedAsync].
+    public static boolean areFlushedAsync(List<QueueView> queues) {
+        for (int i = 0; i < queues.size(); i++) {
+            if (!queues.get(i).isFlushedAsync()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// @param delayStartMs supplies the [DelayStart] for a delayed exchange
     public static long[] of(List<QueueView> queues, int priority, LongSupplier delayStartMs) {
         long[] targets = new long[2 * queues.size()];

@@ -35,6 +35,11 @@ public interface QueueGroupAccess {
         return FeatureGate.at(FormatLevel.NEWEST);
     }
 
+    /// Whether the cluster has no other node, so that no client outlives this one.
+    default boolean isSingleNode() {
+        return false;
+    }
+
     DelayClock delayClock();
 
     /// Deletes a queue from the topology, and passes the outcome to `done`.

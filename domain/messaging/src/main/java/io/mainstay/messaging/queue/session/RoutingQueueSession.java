@@ -157,7 +157,10 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         }
 
         OutgoingMessage supported = DowngradedMessage.ifNeeded(message, groups.features());
-        Durability durability = PublishTargets.durability(message, queues);
+        Durability durability =
+                PublishTargets.areFlushedAsync(queues) && groups.isSingleNode()
+                        ? Durability.LEADER_MEMORY
+                        : PublishTargets.durability(message, queues);
         int bytes;
         if (message.isInRun()) {
             if (route.run == null) {

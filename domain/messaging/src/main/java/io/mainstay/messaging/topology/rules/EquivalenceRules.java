@@ -97,7 +97,8 @@ public final class EquivalenceRules {
                 : inequivalent(resource, name, "'" + requested + "'", "'" + current + "'");
     }
 
-    private static @Nullable Rejected<TopologyUpdate> compareArgument(
+    /// Returns the rejection, or `null` if the values are equivalent.
+    static @Nullable Rejected<TopologyUpdate> compareArgument(
             String resource, String name, @Nullable Object current, @Nullable Object requested) {
         if (current == null || requested == null) {
             return current == requested

@@ -125,7 +125,7 @@ public final class QueueRules {
                 : "{unacceptable_type," + FieldTypeNames.name(type) + "}";
     }
 
-    private static Rejected<TopologyUpdate> invalidArgument(
+    static Rejected<TopologyUpdate> invalidArgument(
             String argument, String resource, String error) {
         return preconditionFailed(
                 "invalid arg '%s' for %s: %s".formatted(argument, resource, error));

@@ -25,6 +25,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
+import io.mainstay.messaging.topology.rules.QueueFlushPolicy;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.QueueTierRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
@@ -60,6 +61,7 @@ public final class TopologyService implements Topology {
     private final TopologyAdmission admission;
     private final int node;
     private volatile @Nullable QueuePlacer placer;
+    private volatile QueueFlushPolicy flush = QueueFlushPolicy.NONE;
     private volatile Predicate<String> hasTopicNamespace = _ -> false;
 
     private volatile Supplier<Optional<String>> tierUnavailable =
@@ -90,6 +92,10 @@ public final class TopologyService implements Topology {
     /// Places durable queues by load and replication factor, instead of by the hash of their name.
     public void setQueuePlacer(QueuePlacer queuePlacer) {
         placer = queuePlacer;
+    }
+
+    public void setFlushPolicy(QueueFlushPolicy policy) {
+        flush = policy;
     }
 
     /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
@@ -145,7 +151,13 @@ public final class TopologyService implements Topology {
         }
         DeclareQueue normalized = ReplicasArgumentAlias.normalize(request, vhost);
         DeclareQueue typed = QueueRules.withDefaultType(normalized, vhost);
-        return validateAndPropose(typed, () -> proposeValid(typed))
+        boolean isNew = vhost != null && vhost.queue(request.name()) == null;
+        if (isNew && flush.validate(typed) instanceof Rejected<TopologyUpdate> invalid) {
+            return CompletableFuture.completedFuture(invalid);
+        }
+        DeclareQueue complete = isNew ? flush.withDefault(typed) : typed;
+        return validateAndPropose(complete, () -> proposeValid(complete))
+                .thenApply(outcome -> QueueFlushPolicy.checkEquivalent(request, outcome))
                 .thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
     }
 

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
@@ -23,6 +25,7 @@ import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.topology.rules.QueueFlushPolicy;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
@@ -172,6 +175,46 @@ class TopologyServiceTest {
                 .startsWith("inequivalent arg 'x-replicas'");
         assertThat(((Rejected<TopologyUpdate>) change(orders(Map.of("x-copies", 1)))).message())
                 .startsWith("inequivalent arg 'x-copies'");
+    }
+
+    private void useAsyncFlushByDefault(int formatLevel, boolean isSingleNode) {
+        topology.setFlushPolicy(
+                new QueueFlushPolicy(true, FeatureGate.at(formatLevel), () -> isSingleNode));
+    }
+
+    private boolean isFlushedAsync(DeclareQueue request) throws Exception {
+        return ((Result.Applied<TopologyUpdate>) change(request)).value().queue().isFlushedAsync();
+    }
+
+    @Test
+    void defaultFlushModeAppliesToNewQueuesAndMayBeOmittedLater() throws Exception {
+        change(declare("old"));
+        useAsyncFlushByDefault(FormatLevel.NEWEST, true);
+        assertThat(isFlushedAsync(declare("old"))).isFalse();
+        assertThat(isFlushedAsync(declare("old", table("x-flush-mode", "sync")))).isFalse();
+        assertThat(isFlushedAsync(declare("chosen", table("x-flush-mode", "sync")))).isFalse();
+        assertThat(isFlushedAsync(declare("stream", table("x-queue-type", "stream")))).isFalse();
+        assertThat(isFlushedAsync(orders(Map.of()))).isTrue();
+
+        useAsyncFlushByDefault(FormatLevel.NEWEST, false);
+        assertThat(isFlushedAsync(declare("in a cluster"))).isFalse();
+        assertThat(isFlushedAsync(orders(Map.of()))).isTrue();
+        assertThat(isFlushedAsync(orders(Map.of("x-flush-mode", "async")))).isTrue();
+        assertThat(change(orders(Map.of("x-flush-mode", "sync"))).message())
+                .startsWith("inequivalent arg 'x-flush-mode'");
+    }
+
+    @Test
+    void flushModeThatCannotBeHonouredIsRejected() throws Exception {
+        DeclareQueue async = orders(Map.of("x-flush-mode", "async"));
+        useAsyncFlushByDefault(FormatLevel.MINIMUM, true);
+        assertThat(change(async).message()).contains("x-flush-mode", "cluster finalize");
+        useAsyncFlushByDefault(FormatLevel.NEWEST, false);
+        assertThat(change(async).message()).contains("x-flush-mode", "single node");
+        useAsyncFlushByDefault(FormatLevel.NEWEST, true);
+        assertThat(change(async.with("x-queue-type", "stream")).message()).contains("x-flush-mode");
+        assertThat(change(async.with("x-flush-mode", "never")).message()).contains("x-flush-mode");
+        assertThat(queues()).isEmpty();
     }
 
     @Test
