@@ -51,7 +51,9 @@ public record BenchServerSet(String name, List<ServerProcess> members) {
     /// Starts Mainstay; several nodes bootstrap one cluster.
     ///
     /// @param workDirectory gets a subdirectory `mainstay-N` for each node
-    static BenchServerSet startNodes(String java, String classpath, Path workDirectory, int count)
+    /// @param settings those of a single node
+    static BenchServerSet startNodes(
+            String java, String classpath, Path workDirectory, int count, String... settings)
             throws IOException, InterruptedException {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -70,7 +72,7 @@ public record BenchServerSet(String name, List<ServerProcess> members) {
                         "cluster.secret=only-for-this-benchmark"
                     };
                     return ServerProcess.startNode(
-                            java, classpath, home, "kafka", count == 1 ? new String[0] : cluster);
+                            java, classpath, home, "kafka", count == 1 ? settings : cluster);
                 });
     }
 

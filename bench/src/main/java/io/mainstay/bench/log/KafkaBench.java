@@ -30,6 +30,9 @@ public final class KafkaBench implements Callable<Integer> {
     /// The default `batch.size` of Kafka's producer.
     private static final int DEFAULT_BATCH_BYTES = 16_384;
 
+    /// The default `linger.ms` of Kafka's producer.
+    private static final int DEFAULT_LINGER_MS = 5;
+
     private static final int LARGE_BATCH_BYTES = 262_144;
     private static final int RECORD_BYTES = 1_024;
 
@@ -79,8 +82,8 @@ public final class KafkaBench implements Callable<Integer> {
             names = "--only",
             split = ",",
             description =
-                    "Scenarios to run: write (produce, then consume); both (produce and consume concurrently); catch-up (read a large topic from the beginning); partitions (single-record latency with few and with very many partitions) (default: all)")
-    private List<String> only = List.of("write", "both", "catch-up", "partitions");
+                    "Scenarios to run: write (produce, then consume); both (produce and consume concurrently); catch-up (read a large topic from the beginning); partitions (single-record latency with few and with very many partitions); waiting (a producer that waits for each acknowledgement) (default: all)")
+    private List<String> only = List.of("write", "both", "catch-up", "partitions", "waiting");
 
     @Option(
             names = "--catch-up-mib",
@@ -106,6 +109,11 @@ public final class KafkaBench implements Callable<Integer> {
             description =
                     "Compare three nodes with three brokers, with three replicas per partition; CPU time is summed over all three")
     private boolean cluster;
+
+    @Option(
+            names = "--async-flush",
+            description = "Add a single node whose topics have flush.mode=async")
+    private boolean asyncFlush;
 
     @Option(names = "--no-flushing", description = "Skip the Kafka brokers that sync every write")
     private boolean noFlushing;
@@ -134,6 +142,16 @@ public final class KafkaBench implements Callable<Integer> {
         try {
             System.out.println("Starting the servers; logs: " + workDirectory);
             servers.add(BenchServerSet.startNodes(java, serverClasspath, workDirectory, count));
+            if (asyncFlush) {
+                BenchServerSet async =
+                        BenchServerSet.startNodes(
+                                java,
+                                serverClasspath,
+                                workDirectory.resolve("async"),
+                                1,
+                                "journal.default-flush-mode=async");
+                servers.add(new BenchServerSet("mainstay, async", async.members()));
+            }
             if (!baseline.isEmpty()) {
                 BenchServerSet other =
                         BenchServerSet.startNodes(
@@ -170,6 +188,9 @@ public final class KafkaBench implements Callable<Integer> {
             }
             if (only.contains("catch-up")) {
                 measureCatchUp(clients, workDirectory);
+            }
+            if (only.contains("waiting")) {
+                measureWaitingProducer(clients);
             }
             if (only.contains("partitions")) {
                 measureManyPartitions(clients);
@@ -332,6 +353,25 @@ public final class KafkaBench implements Callable<Integer> {
         System.out.printf(
                 "%-68s %12.1f%n",
                 "the page cache", bytes / PageCacheBaseline.send(workDirectory, bytes) / 1e6);
+    }
+
+    private void measureWaitingProducer(List<KafkaLoadClient> clients) throws Exception {
+        System.out.printf(
+                "%na producer that waits for each 100-byte record%n%-16s %12s %12s%n",
+                "server", "linger.ms", "records/s");
+        for (int lingerMs : List.of(DEFAULT_LINGER_MS, 0)) {
+            for (KafkaLoadClient client : clients) {
+                String topic = createTopic(client, partitions);
+                client.writeAndWait(topic, lingerMs, warmUp);
+                for (int round = 0; round < rounds; round++) {
+                    System.out.printf(
+                            "%-16s %12d %,12d%n",
+                            client.server().name(),
+                            lingerMs,
+                            client.writeAndWait(topic, lingerMs, seconds) / seconds);
+                }
+            }
+        }
     }
 
     private void measureManyPartitions(List<KafkaLoadClient> clients) throws Exception {

@@ -158,6 +158,18 @@ record KafkaLoadClient(BenchServerSet server) {
         return resultSince(records, records * size, startNanos, cpu);
     }
 
+    /// Sends each record when the previous one is acknowledged, and returns their number.
+    long writeAndWait(String topic, int lingerMs, int seconds) throws Exception {
+        long records = 0;
+        try (KafkaProducer<byte[], byte[]> producer = newProducer(Map.of("linger.ms", lingerMs))) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            for (; System.nanoTime() < end; records++) {
+                producer.send(new ProducerRecord<>(topic, new byte[100])).get();
+            }
+        }
+        return records;
+    }
+
     /// Like [#write], while a consumer reads all records.
     LoadResult writeAndRead(String topic, int partitions, int size, int seconds, int batchBytes)
             throws IOException {
