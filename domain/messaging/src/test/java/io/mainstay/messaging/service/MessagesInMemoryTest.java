@@ -2,6 +2,7 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.journal.Journal;
@@ -13,6 +14,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.queue.ingress.PublishTargets;
 import io.mainstay.messaging.topology.rules.QueueFlushPolicy;
 
 import org.junit.jupiter.api.AfterEach;
@@ -175,6 +177,17 @@ class MessagesInMemoryTest {
         assertThat(toBoth).isNotDone();
         syncPermit.release();
         assertThat(awaitOutcome(toBoth)).isEqualTo(PublishOutcome.CONFIRMED);
+    }
+
+    @Test
+    void inAClusterEveryMessageOfADurableQueueIsSynced() throws Exception {
+        List<QueueView> durable = List.of(broker.declare("durable", true, Map.of()));
+        List<QueueView> nonDurable = List.of(broker.declare("passing", false, Map.of()));
+
+        assertThat(PublishTargets.durability(message("m", false), durable, false))
+                .isEqualTo(Durability.QUORUM_FSYNC);
+        assertThat(PublishTargets.durability(message("m", true), nonDurable, false))
+                .isEqualTo(Durability.LEADER_MEMORY);
     }
 
     @Test

@@ -68,11 +68,17 @@ public final class PublishTargets {
     /// Returns the durability at which a message is delivered and confirmed. Memory suffices if the
     /// message, or each of its queues, would not survive a restart anyway. Quorum queues and
     /// streams persist all messages.
-    public static Durability durability(OutgoingMessage message, List<QueueView> queues) {
+    ///
+    /// @param isSingleNode false if consumers can outlive a power failure of the queue's node. They
+    ///     would ack the new messages that get the sequence numbers of lost ones
+    public static Durability durability(
+            OutgoingMessage message, List<QueueView> queues, boolean isSingleNode) {
         for (int i = 0; i < queues.size(); i++) {
             QueueView queue = queues.get(i);
             if (queue.durable()
-                    && (message.persistent() || queue.type() != QueueView.Type.CLASSIC)) {
+                    && (!isSingleNode
+                            || message.persistent()
+                            || queue.type() != QueueView.Type.CLASSIC)) {
                 return Durability.QUORUM_FSYNC;
             }
         }

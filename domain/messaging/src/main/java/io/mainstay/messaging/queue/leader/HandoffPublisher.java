@@ -101,7 +101,8 @@ final class HandoffPublisher {
                 BeginHandoff begin = ids.assign(source);
                 id = begin.id();
                 commands.add(begin);
-                if (PublishTargets.durability(request.message, List.of(source.queue()))
+                // This entry gives out no sequence number, so other nodes make no difference.
+                if (PublishTargets.durability(request.message, List.of(source.queue()), true)
                         .requiresSyncBeforeApply()) {
                     durability = Durability.QUORUM_FSYNC;
                 }

@@ -73,6 +73,7 @@ final class MultiGroupCommit {
     MultiGroupCommit(
             IntFunction<LeaderSession> leaders,
             Transaction transaction,
+            boolean isSingleNode,
             LongSupplier delayStartMs,
             Consumer<Runnable> eventLoop,
             Consumer<Boolean> done) {
@@ -82,7 +83,7 @@ final class MultiGroupCommit {
         this.xaPart = transaction.xaPart();
         for (Transaction.PendingPublish item : transaction.publishes()) {
             PublishTargets.split(item.message(), item.targets())
-                    .forEach(part -> add(part, delayStartMs));
+                    .forEach(part -> add(part, isSingleNode, delayStartMs));
         }
         for (Transaction.PendingSettlement item : transaction.settlements()) {
             Step step = step(item.queue().group());
@@ -93,13 +94,14 @@ final class MultiGroupCommit {
         }
     }
 
-    private void add(PublishTargets.Part part, LongSupplier delayStartMs) {
+    private void add(PublishTargets.Part part, boolean isSingleNode, LongSupplier delayStartMs) {
         Step step = step(part.group());
         step.messages.add(
                 new TargetedMessage(
                         part.message(),
                         PublishTargets.of(part.queues(), part.message().priority(), delayStartMs)));
-        if (PublishTargets.durability(part.message(), part.queues()) != Durability.LEADER_MEMORY) {
+        if (PublishTargets.durability(part.message(), part.queues(), isSingleNode)
+                != Durability.LEADER_MEMORY) {
             step.durability = Durability.QUORUM_FSYNC;
         }
     }

@@ -160,7 +160,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         Durability durability =
                 PublishTargets.areFlushedAsync(queues) && groups.isSingleNode()
                         ? Durability.LEADER_MEMORY
-                        : PublishTargets.durability(message, queues);
+                        : PublishTargets.durability(message, queues, groups.isSingleNode());
         int bytes;
         if (message.isInRun()) {
             if (route.run == null) {
@@ -317,6 +317,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         new MultiGroupCommit(
                         group -> route(group).leader,
                         new Transaction(publishes, transaction.settlements(), transaction.xaPart()),
+                        groups.isSingleNode(),
                         delayStartMs,
                         this::execute,
                         done)
