@@ -19,6 +19,7 @@ import io.mainstay.bench.registry.HeartbeatScaleBench;
 import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.rocketmq.RocketMqBench;
 import io.mainstay.bench.scale.ScaleBench;
+import io.mainstay.bench.sweep.SweepBench;
 import io.mainstay.bench.threads.ThreadsBench;
 import io.mainstay.bench.transactions.TransactionBench;
 
@@ -36,6 +37,7 @@ import java.util.Optional;
         mixinStandardHelpOptions = true,
         subcommands = {
             EverydayBench.class,
+            SweepBench.class,
             RegistryBench.class,
             ClusterBench.class,
             ScaleBench.class,

@@ -1,0 +1,29 @@
+package io.mainstay.bench.sweep;
+
+/// The cases of one protocol.
+enum SweepSuite {
+    REDIS("redis", RedisCases::addTo),
+    AMQP("amqp", AmqpCases::addTo),
+    JMS("openwire", JmsCases::addTo),
+    MQTT("mqtt", MqttCases::addTo),
+    KAFKA("kafka", KafkaCases::addTo),
+    ZOOKEEPER("zookeeper", ZooKeeperCases::addTo),
+    ETCD("etcd", EtcdCases::addTo),
+    CONSUL("consul", HttpCases::addConsul),
+    EUREKA("eureka", HttpCases::addEureka),
+    /// Has no peer.
+    ADMIN("http", HttpCases::addAdmin);
+
+    interface Loader {
+        /// Stores the data that the cases need, and adds them.
+        void addTo(SweepCases cases) throws Exception;
+    }
+
+    final String listener;
+    final Loader loader;
+
+    SweepSuite(String listener, Loader loader) {
+        this.listener = listener;
+        this.loader = loader;
+    }
+}
