@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /// Tests what the comparison with Valkey cannot: time, limits, blocking and WATCH.
@@ -48,6 +49,30 @@ class ExecutionTest {
 
     private String error(String text) {
         return ((Reply.Failure) run(text)).message();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void bitsAreCountedAndFoundAcrossChunks(int bit) {
+        int size = 8 * 20_000;
+        SplittableRandom random = new SplittableRandom(bit);
+        List<Integer> rare = random.ints(4, 0, size).distinct().sorted().boxed().toList();
+        run("SETBIT k %d 0".formatted(size - 1));
+        rare.forEach(position -> run("SETBIT k %d 1".formatted(position)));
+        if (bit == 0) {
+            run("BITOP NOT k k");
+        }
+        for (int i = 0; i < 200; i++) {
+            int first = i % 2 == 0 ? 0 : random.nextInt(size);
+            int last = random.nextInt(first, size);
+            List<Integer> within = rare.stream().filter(at -> at >= first && at <= last).toList();
+
+            assertThat(run("BITCOUNT k %d %d BIT".formatted(first, last)))
+                    .isEqualTo(
+                            Reply.of(bit == 1 ? within.size() : last - first + 1 - within.size()));
+            assertThat(run("BITPOS k %d %d %d BIT".formatted(bit, first, last)))
+                    .isEqualTo(Reply.of(within.isEmpty() ? -1 : within.getFirst()));
+        }
     }
 
     @ParameterizedTest

@@ -14,6 +14,9 @@ import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.StringValue;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
@@ -22,6 +25,9 @@ import java.util.function.IntBinaryOperator;
 final class BitCommands {
 
     private static final long MAX_BITS = 8L * StringCommands.MAX_STRING_BYTES;
+
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     /// An inclusive range of bits.
     private record BitRange(long first, long last) {
@@ -34,22 +40,28 @@ final class BitCommands {
             return from > to ? new BitRange(0, -1) : new BitRange(from * unit, (to + 1) * unit - 1);
         }
 
-        /// Returns the bits from `position` on that are in the range and equal `bit`, as ones, for
-        /// at most one chunk.
-        byte[] read(Execution execution, StringValue value, int position, int bit) {
-            byte[] bytes =
-                    value.read(position, Math.min(StringValue.CHUNK_BYTES, endByte() - position));
-            execution.budget().chargeScan(bytes.length);
-            for (int i = 0; bit == 0 && i < bytes.length; i++) {
-                bytes[i] = (byte) ~bytes[i];
+        /// Returns at most one chunk of bytes from `position` on, which must not be modified. Bits outside
+        /// the range have the value of those in `filler`.
+        byte[] read(Execution execution, StringValue value, int position, int filler) {
+            int length = Math.min(StringValue.CHUNK_BYTES, endByte() - position);
+            execution.budget().chargeScan(length);
+            boolean isFirst = position == firstByte();
+            boolean isLast = position + length == endByte();
+            if (!isFirst && !isLast && position % StringValue.CHUNK_BYTES == 0) {
+                return value.chunk(position / StringValue.CHUNK_BYTES);
             }
-            if (position == firstByte()) {
-                bytes[0] &= (byte) (0xff >> (first % 8));
+            byte[] bytes = value.read(position, length);
+            if (isFirst) {
+                bytes[0] = blend(bytes[0], 0xff >> (first % 8), filler);
             }
-            if (position + bytes.length == endByte()) {
-                bytes[bytes.length - 1] &= (byte) (0xff << (7 - last % 8));
+            if (isLast) {
+                bytes[length - 1] = blend(bytes[length - 1], 0xff << (7 - last % 8), filler);
             }
             return bytes;
+        }
+
+        private static byte blend(byte bits, int mask, int filler) {
+            return (byte) ((bits & mask) | (filler & ~mask));
         }
 
         int firstByte() {
@@ -118,11 +130,21 @@ final class BitCommands {
         BitRange range = BitRange.of(start, end, isInBits, value);
         long count = 0;
         for (int at = range.firstByte(); at < range.endByte(); at += StringValue.CHUNK_BYTES) {
-            for (byte bits : range.read(execution, value, at, 1)) {
-                count += Integer.bitCount(bits & 0xff);
-            }
+            count += countOnes(range.read(execution, value, at, 0));
         }
         return Reply.of(count);
+    }
+
+    private static int countOnes(byte[] bytes) {
+        int count = 0;
+        int wordsEnd = bytes.length & -Long.BYTES;
+        for (int i = 0; i < wordsEnd; i += Long.BYTES) {
+            count += Long.bitCount((long) WORDS.get(bytes, i));
+        }
+        for (int i = wordsEnd; i < bytes.length; i++) {
+            count += Integer.bitCount(bytes[i] & 0xff);
+        }
+        return count;
     }
 
     private static Reply position(Execution execution, Arguments args) {
@@ -138,13 +160,20 @@ final class BitCommands {
         if (value == null) {
             return Reply.of(bit == 0 ? 0 : -1);
         }
+        byte skipped = (byte) (bit == 0 ? 0xff : 0);
         BitRange range = BitRange.of(start, end, isInBits, value);
         for (int at = range.firstByte(); at < range.endByte(); at += StringValue.CHUNK_BYTES) {
-            byte[] bytes = range.read(execution, value, at, (int) bit);
-            for (int i = 0; i < bytes.length; i++) {
-                if (bytes[i] != 0) {
-                    return Reply.of(8L * (at + i) + Integer.numberOfLeadingZeros(bytes[i] << 24));
-                }
+            byte[] bytes = range.read(execution, value, at, skipped);
+            // A run of one byte equals itself shifted by one.
+            int i =
+                    bytes[0] != skipped
+                            ? 0
+                            : 1
+                                    + Arrays.mismatch(
+                                            bytes, 0, bytes.length - 1, bytes, 1, bytes.length);
+            if (bytes[i] != skipped) {
+                return Reply.of(
+                        8L * (at + i) + Integer.numberOfLeadingZeros((bytes[i] ^ skipped) << 24));
             }
         }
         // Without an explicit end, the string continues with zeros.

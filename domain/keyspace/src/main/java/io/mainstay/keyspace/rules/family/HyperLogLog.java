@@ -66,9 +66,7 @@ final class HyperLogLog {
         // The extra zero completes the last pair of bytes.
         byte[] bytes = stored.read(HEADER_BYTES, stored.size() - HEADER_BYTES + 1);
         if (isStoredDense) {
-            for (int i = 0; i < REGISTERS; i++) {
-                raise(i, denseRank(bytes, i * 6));
-            }
+            mergeDense(bytes);
             return;
         }
         int index = 0;
@@ -87,6 +85,19 @@ final class HyperLogLog {
         }
         if (index != REGISTERS) {
             throw new CommandException("INVALIDOBJ Corrupted HLL object detected");
+        }
+    }
+
+    /// Three bytes hold four registers.
+    private void mergeDense(byte[] bytes) {
+        for (int i = 0, at = 0; i < REGISTERS; i += 4, at += 3) {
+            int bits =
+                    (bytes[at] & 0xff)
+                            | ((bytes[at + 1] & 0xff) << 8)
+                            | ((bytes[at + 2] & 0xff) << 16);
+            for (int k = 0; k < 4; k++) {
+                ranks[i + k] = (byte) Math.max(ranks[i + k], (bits >> (6 * k)) & 63);
+            }
         }
     }
 
