@@ -9,6 +9,7 @@ import io.mainstay.bench.redis.ValkeyLauncher;
 import io.mainstay.bench.registry.EurekaPeerLauncher;
 import io.mainstay.bench.registry.MainstayBenchCluster;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -26,17 +27,7 @@ import java.util.stream.Stream;
 final class DeploymentLauncher {
     private static final int SERVERS = Workload.CLIENTS;
 
-    @Option(names = "--java", required = true, hidden = true)
-    private String java = "";
-
-    @Option(names = "--server-classpath", required = true, hidden = true)
-    private String serverClasspath = "";
-
-    @Option(names = "--eureka-classpath", required = true, hidden = true)
-    private String eurekaClasspath = "";
-
-    @Option(names = "--kafka-classpath", required = true, hidden = true)
-    private String kafkaClasspath = "";
+    @Mixin private ServerClasspaths programs = new ServerClasspaths();
 
     @Option(
             names = "--valkey",
@@ -67,7 +58,7 @@ final class DeploymentLauncher {
                                 "-XX:MetaspaceSize=128m",
                                 "-XX:-UseDynamicNumberOfCompilerThreads"));
         flags.addAll(extraFlags);
-        return new ServerJvm(java, flags);
+        return new ServerJvm(programs.java, flags);
     }
 
     void printConditions() {
@@ -102,7 +93,7 @@ final class DeploymentLauncher {
 
     Deployment startMainstay(List<WorkloadKind> kinds, Path directory)
             throws IOException, InterruptedException {
-        var cluster = new MainstayBenchCluster(SERVERS, jvm(), serverClasspath, directory);
+        var cluster = new MainstayBenchCluster(SERVERS, jvm(), programs.mainstay, directory);
         cluster.awaitBalanced();
         List<Long> pids = new ArrayList<>();
         Map<WorkloadKind, List<Integer>> ports = new EnumMap<>(WorkloadKind.class);
@@ -121,11 +112,11 @@ final class DeploymentLauncher {
         List<? extends ListeningProcess> servers =
                 switch (kind) {
                     case REGISTRY ->
-                            EurekaPeerLauncher.start(jvm(), eurekaClasspath, directory, SERVERS);
+                            EurekaPeerLauncher.start(jvm(), programs.eureka, directory, SERVERS);
                     case QUEUES -> RabbitMqProcess.startCluster(SERVERS, directory);
                     case TOPICS ->
                             KafkaBrokerLauncher.start(
-                                            jvm(), kafkaClasspath, directory, SERVERS, syncing)
+                                            jvm(), programs.kafka, directory, SERVERS, syncing)
                                     .members();
                     case KEYS ->
                             ValkeyLauncher.startReplicated(

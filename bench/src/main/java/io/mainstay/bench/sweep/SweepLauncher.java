@@ -3,6 +3,7 @@ package io.mainstay.bench.sweep;
 import io.mainstay.bench.amqp.ActiveMqLauncher;
 import io.mainstay.bench.amqp.RabbitMqProcess;
 import io.mainstay.bench.changes.StandaloneZooKeeperLauncher;
+import io.mainstay.bench.everyday.ServerClasspaths;
 import io.mainstay.bench.log.KafkaBrokerLauncher;
 import io.mainstay.bench.process.BenchJvmFlags;
 import io.mainstay.bench.process.BenchPorts;
@@ -16,6 +17,7 @@ import io.mainstay.testkit.EtcdServer;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -39,17 +41,7 @@ final class SweepLauncher {
         }
     }
 
-    @Option(names = "--java", required = true, hidden = true)
-    private String java = "";
-
-    @Option(names = "--server-classpath", required = true, hidden = true)
-    private String serverClasspath = "";
-
-    @Option(names = "--eureka-classpath", required = true, hidden = true)
-    private String eurekaClasspath = "";
-
-    @Option(names = "--kafka-classpath", required = true, hidden = true)
-    private String kafkaClasspath = "";
+    @Mixin private ServerClasspaths programs = new ServerClasspaths();
 
     @Option(names = "--valkey", paramLabel = "FILE", description = "Default: ${DEFAULT-VALUE}")
     private String valkey = "/opt/mainstay-valkey/bin/valkey-server";
@@ -66,7 +58,7 @@ final class SweepLauncher {
     /// Compiler threads never exit, so that their CPU time can be subtracted.
     private ServerJvm jvm() {
         return new ServerJvm(
-                java,
+                programs.java,
                 List.of(
                         "-Xms1g",
                         "-Xmx1g",
@@ -76,8 +68,8 @@ final class SweepLauncher {
 
     Server startNode(SweepSuite suite, Path directory) throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
-        List<String> command = jvm().command(serverClasspath);
-        command.addAll(1, BenchJvmFlags.forNode(serverClasspath));
+        List<String> command = jvm().command(programs.mainstay);
+        command.addAll(1, BenchJvmFlags.forNode(programs.mainstay));
         command.addAll(1, extraFlags);
         Collections.addAll(
                 command,
@@ -121,7 +113,7 @@ final class SweepLauncher {
             case KAFKA ->
                     Server.of(
                             "Kafka",
-                            KafkaBrokerLauncher.start(jvm(), kafkaClasspath, directory, 1, true)
+                            KafkaBrokerLauncher.start(jvm(), programs.kafka, directory, 1, true)
                                     .members()
                                     .getFirst());
             case ZOOKEEPER ->
@@ -143,7 +135,7 @@ final class SweepLauncher {
             case EUREKA ->
                     Server.of(
                             "Eureka",
-                            EurekaPeerLauncher.start(jvm(), eurekaClasspath, directory, 1)
+                            EurekaPeerLauncher.start(jvm(), programs.eureka, directory, 1)
                                     .getFirst());
             case ADMIN -> null;
         };
