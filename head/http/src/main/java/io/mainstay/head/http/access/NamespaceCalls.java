@@ -10,7 +10,6 @@ import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
-import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.CoordinationNamespaces;
 import io.mainstay.gateway.api.Gateway;
@@ -33,12 +32,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// `/api/v1/namespaces`: manages namespaces and their quotas.
@@ -281,19 +284,89 @@ final class NamespaceCalls {
                     "IN_USE",
                     "user '%s' is bound to namespace '%s'".formatted(user, name),
                     "deleting a namespace without users");
-        } else if (keyspace == null) {
-            removeHistory(request, name);
         } else {
-            // A new namespace of this name must not inherit scripts or eviction policies.
-            request.whenDone(
-                    keyspace.removeNamespace(name),
-                    reply -> onKeyspaceRemoved(request, name, reply));
+            runSteps(request, name, cleanupSteps(request, name).iterator());
         }
     }
 
-    private void onKeyspaceRemoved(AdminRequest request, String name, Reply reply) {
+    /// Removes a part of a namespace, and then runs `next`, or else responds with an error.
+    private interface CleanupStep {
+        void run(Runnable next);
+    }
+
+    /// Lists what a new namespace of this name must not inherit: scripts, eviction policies, the history
+    /// of keys, documents and routes, closed resources, znodes and Kafka's internal state.
+    private List<CleanupStep> cleanupSteps(AdminRequest request, String name) {
+        List<CleanupStep> steps = new ArrayList<>();
+        if (keyspace instanceof KeyspaceService keys) {
+            steps.add(
+                    next ->
+                            request.whenDone(
+                                    keys.removeNamespace(name),
+                                    reply -> onKeyspaceRemoved(request, name, reply, next)));
+        }
+        if (stores instanceof KvStores kv) {
+            steps.add(
+                    next ->
+                            kv.removeNamespace(
+                                    name,
+                                    request.onLoop(
+                                            result ->
+                                                    onRemoved(
+                                                            request,
+                                                            name,
+                                                            Quota.KV_BYTES,
+                                                            result,
+                                                            next))));
+        }
+        if (documents instanceof Documents history) {
+            steps.add(
+                    next ->
+                            history.removeNamespace(
+                                    name,
+                                    request.onLoop(
+                                            result ->
+                                                    onRemoved(
+                                                            request,
+                                                            name,
+                                                            Quota.DOCUMENTS,
+                                                            result,
+                                                            next))));
+        }
+        AclStore acls = topics == null ? null : topics.in(name).acls();
+        if (acls != null && !acls.current().closed().isEmpty()) {
+            steps.add(step(request, () -> acls.open(acls.current().closed())));
+        }
+        if (trees instanceof CoordinationNamespaces znodes) {
+            steps.add(step(request, () -> znodes.remove(name)));
+        }
+        if (topics instanceof TopicNamespaces kafka) {
+            steps.add(step(request, () -> kafka.deleteInternalState(name)));
+        }
+        if (gateway instanceof Gateway routes) {
+            steps.add(step(request, () -> routes.forgetNamespace(name)));
+        }
+        return steps;
+    }
+
+    private static <T> CleanupStep step(
+            AdminRequest request, Supplier<CompletableFuture<Result<T>>> write) {
+        return next ->
+                request.whenDone(write.get(), result -> request.respondTo(result, _ -> next.run()));
+    }
+
+    private void runSteps(AdminRequest request, String name, Iterator<CleanupStep> steps) {
+        if (steps.hasNext()) {
+            steps.next().run(() -> runSteps(request, name, steps));
+        } else {
+            removeFromAccess(request, name);
+        }
+    }
+
+    private static void onKeyspaceRemoved(
+            AdminRequest request, String name, Reply reply, Runnable next) {
         if (!(reply instanceof Reply.Failure failure)) {
-            removeHistory(request, name);
+            next.run();
         } else if (failure.message().startsWith("ERR ")) {
             respondInUse(request, name, Quota.REDIS_BYTES.externalName());
         } else {
@@ -301,32 +374,14 @@ final class NamespaceCalls {
         }
     }
 
-    private void removeHistory(AdminRequest request, String name) {
-        if (stores == null) {
-            removeDocumentHistory(request, name);
-        } else {
-            stores.removeNamespace(
-                    name, request.onLoop(result -> onKvRemoved(request, name, result)));
-        }
-    }
-
-    private void onKvRemoved(AdminRequest request, String name, Result<?> result) {
+    private static void onRemoved(
+            AdminRequest request, String name, Quota data, Result<?> result, Runnable next) {
         if (result.isApplied()) {
-            removeDocumentHistory(request, name);
+            next.run();
         } else if (result.isRejectedAs(Result.Kind.CONFLICT)) {
-            respondInUse(request, name, Quota.KV_BYTES.externalName());
+            respondInUse(request, name, data.externalName());
         } else {
             respondUnavailable(request);
-        }
-    }
-
-    private void removeDocumentHistory(AdminRequest request, String name) {
-        if (documents == null) {
-            removeClosedResources(request, name);
-        } else {
-            // A new namespace of this name must not inherit the history of removed documents.
-            documents.removeNamespace(
-                    name, request.onLoop(outcome -> onHistoryRemoved(request, name, outcome)));
         }
     }
 
@@ -342,60 +397,6 @@ final class NamespaceCalls {
                 .map(UserInfo::name)
                 .findFirst()
                 .orElse(null);
-    }
-
-    private void onHistoryRemoved(
-            AdminRequest request, String name, Result<DocumentWrite> outcome) {
-        if (outcome.isApplied()) {
-            removeClosedResources(request, name);
-        } else if (outcome instanceof Result.Rejected<DocumentWrite> rejected
-                && rejected.reason() == Result.Kind.CONFLICT) {
-            respondInUse(request, name, Quota.DOCUMENTS.externalName());
-        } else {
-            respondUnavailable(request);
-        }
-    }
-
-    private void removeClosedResources(AdminRequest request, String name) {
-        AclStore acls = topics == null ? null : topics.in(name).acls();
-        if (acls == null || acls.current().closed().isEmpty()) {
-            removeRootZnodes(request, name);
-        } else {
-            request.whenDone(
-                    acls.open(acls.current().closed()),
-                    result -> request.respondTo(result, _ -> removeRootZnodes(request, name)));
-        }
-    }
-
-    private void removeRootZnodes(AdminRequest request, String name) {
-        if (trees == null) {
-            removeKafkaState(request, name);
-        } else {
-            request.whenDone(
-                    trees.remove(name),
-                    result -> request.respondTo(result, _ -> removeKafkaState(request, name)));
-        }
-    }
-
-    private void removeKafkaState(AdminRequest request, String name) {
-        if (topics == null) {
-            removeOldRoutes(request, name);
-        } else {
-            request.whenDone(
-                    topics.deleteInternalState(name),
-                    result -> request.respondTo(result, _ -> removeOldRoutes(request, name)));
-        }
-    }
-
-    /// A new namespace of this name must not read them, with their secrets, in the history.
-    private void removeOldRoutes(AdminRequest request, String name) {
-        if (gateway == null) {
-            removeFromAccess(request, name);
-        } else {
-            request.whenDone(
-                    gateway.forgetNamespace(name),
-                    result -> request.respondTo(result, _ -> removeFromAccess(request, name)));
-        }
     }
 
     private void removeFromAccess(AdminRequest request, String name) {
