@@ -50,7 +50,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,11 +75,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
 
-    private final ConcurrentHashMap<Long, SessionView> publishedSessions =
-            new ConcurrentHashMap<>();
-    private final TreeSet<Long> changedSessions = new TreeSet<>();
+    private final PublishedSessions publishedSessions = new PublishedSessions();
     private final List<LongConsumer> endListeners = new CopyOnWriteArrayList<>();
-    private final Map<Long, byte[]> passwords = new ConcurrentHashMap<>();
     private final TreeListener listener;
 
     /// The state of `default`. Its tree has the latest zxid of all namespaces.
@@ -203,7 +199,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         for (SessionState session : List.copyOf(sessions.values())) {
             if (session.namespace.equals(name)) {
                 sessions.remove(session.id);
-                changedSessions.add(session.id);
+                publishedSessions.onChanged(session.id);
             }
         }
         stored.remove(name);
@@ -265,7 +261,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     }
 
     private SessionOutcome onSessionOpened(SessionState session) {
-        changedSessions.add(session.id);
+        publishedSessions.onChanged(session.id);
         return new SessionOutcome.Open(
                 session.id,
                 session.timeoutMs,
@@ -287,7 +283,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                     zxid(), error == null ? CoordinationError.SESSION_EXPIRED : error);
         }
         sessions.remove(close.session());
-        changedSessions.add(close.session());
+        publishedSessions.onChanged(close.session());
         NamespaceState state = use(session.namespace, timeMs);
         TreeEdit edit = new TreeEdit(state.tree, zxid() + 1, timeMs);
         for (String path : session.ephemerals) {
@@ -473,13 +469,12 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// Returns whether the session is alive and has this password.
     public boolean isSessionValid(long session, byte[] password) {
-        byte[] expected = passwords.get(session);
-        return expected != null && MessageDigest.isEqual(expected, password);
+        return publishedSessions.isValid(session, password);
     }
 
     /// Returns the sessions as last published.
     public Collection<SessionView> sessions() {
-        return publishedSessions.values();
+        return publishedSessions.all();
     }
 
     /// Returns the number of znodes in all namespaces, as last published. The system znodes count
@@ -505,7 +500,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// Returns the session, or `null` if it does not exist.
     public @Nullable SessionView session(long id) {
-        return publishedSessions.get(id);
+        return publishedSessions.find(id);
     }
 
     /// Registers a listener for ended sessions. It runs on the apply thread, after the tree without
@@ -516,22 +511,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public void publish(long appliedOffset) {
-        List<Long> ended = new ArrayList<>();
-        for (long id : changedSessions) {
-            SessionState session = sessions.get(id);
-            if (session == null) {
-                publishedSessions.remove(id);
-                passwords.remove(id);
-                ended.add(id);
-            } else {
-                passwords.put(id, session.password);
-                publishedSessions.put(
-                        id,
-                        new SessionView(
-                                id, session.timeoutMs, session.generation, session.namespace));
-            }
-        }
-        changedSessions.clear();
+        List<Long> ended = publishedSessions.publish(sessions);
         // The zxid of `default` tells readers of every namespace how far they are, so it comes
         // last.
         if (!changedNamespaces.isEmpty()) {
@@ -563,9 +543,6 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public void restore(int version, StoredInput section) {
-        // Do not report unpublished sessions as ended: log replay creates them again.
-        changedSessions.clear();
-        changedSessions.addAll(publishedSessions.keySet());
         sessions.clear();
         base.clear();
         stored.values().forEach(NamespaceState::clear);
@@ -578,7 +555,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 base,
                 name -> stored.computeIfAbsent(name, this::namespace));
         changedNamespaces.addAll(stored.values());
-        changedSessions.addAll(sessions.keySet());
+        publishedSessions.onRestored(sessions.keySet());
     }
 
     @Override
