@@ -343,12 +343,14 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition) {
-        PartitionRaftGroup group = ledGroup(topic, partition);
-        PartitionView view =
-                group == null ? null : group.machine().partition(topic.partitionId(partition));
-        return group == null || view == null
-                ? null
-                : PartitionReader.offsetsOf(view, group.leaderEpoch());
+        return offsetsIn(ledGroup(topic, partition), topic.partitionId(partition));
+    }
+
+    private static @Nullable PartitionOffsets offsetsIn(
+            @Nullable PartitionRaftGroup group, long partition) {
+        return group != null && group.machine().partition(partition) instanceof PartitionView view
+                ? PartitionReader.offsetsOf(view, group.leaderEpoch())
+                : null;
     }
 
     @Override
@@ -369,12 +371,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
-        PartitionRaftGroup group = lookup.localGroup(topic, partition);
-        PartitionView view =
-                group == null ? null : group.machine().partition(topic.partitionId(partition));
-        return group == null || view == null
-                ? null
-                : PartitionReader.offsetsOf(view, group.leaderEpoch());
+        return offsetsIn(lookup.localGroup(topic, partition), topic.partitionId(partition));
     }
 
     @Override
@@ -513,41 +510,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public CompletableFuture<RecordSearch.Result> search(RecordSearch search) {
-        TopicView topic = search.topic();
-        RecordSearcher.Source source =
-                new RecordSearcher.Source() {
-                    @Override
-                    public void read(long offset, int maxBytes, Consumer<ReadOutcome> done) {
-                        readOrForward(
-                                new ReadRequest(topic, search.partition(), offset, maxBytes, false),
-                                0,
-                                done);
-                    }
-
-                    @Override
-                    public CompletableFuture<Long> offsetSince(long timeMs) {
-                        return offsetOrEndSince(topic, search.partition(), timeMs);
-                    }
-                };
+        var source = new PartitionSearchSource(this, search.topic(), search.partition());
         return new RecordSearcher(source, search, this::submit).start();
-    }
-
-    private CompletableFuture<Long> offsetOrEndSince(TopicView topic, int partition, long timeMs) {
-        long id = topic.partitionId(partition);
-        return currentOffsets(List.of(id))
-                .thenCompose(
-                        all -> {
-                            PartitionOffsets range = all.get(id);
-                            return range == null
-                                    ? CompletableFuture.failedFuture(
-                                            new IOException(
-                                                    "The partition has no reachable leader"))
-                                    : offsetForTime(topic, partition, timeMs)
-                                            .thenApply(
-                                                    found ->
-                                                            found.map(TimedOffset::offset)
-                                                                    .orElse(range.end()));
-                        });
     }
 
     private @Nullable PartitionRaftGroup ledGroupOrReject(
