@@ -620,6 +620,10 @@ export interface Memory {
   neededBytes: number;
   heapUsedBytes: number;
   heapMaxBytes: number;
+  /**
+   * The size that any store can still add, unless its own max is lower.
+   */
+  roomBytes: number;
   state: MemoryUse;
   /**
    * The stores that share `state`, by name.

@@ -36,7 +36,7 @@ export function MemoryLimitDialog({ status, close }: { status: RedisStatus; clos
   };
   return (
     <Dialog title={t("Memory limit")} action={t("Save")} run={save} close={close}>
-      <Field label={t("MiB for all namespaces")} name="limit" type="number" min={1} value={status.automaticLimit ? "" : String(Math.ceil(status.maxBytes / MIB))} note={t("Leave empty for a quarter of the smallest heap in the cluster.")} />
+      <Field label={t("MiB for all namespaces")} name="limit" type="number" min={1} value={status.automaticLimit ? "" : String(Math.ceil(status.maxBytes / MIB))} note={t("Leave empty for the memory that other stored state leaves.")} />
     </Dialog>
   );
 }

@@ -134,6 +134,15 @@ public final class StatusCommand extends AdminCommand {
         }
         out.println();
         FeatureSummary.of(overview).print(out);
+        if (CliJson.at(overview, "memory.roomBytes") instanceof Number room) {
+            out.println();
+            out.println(
+                    "Stored state takes %s of memory; about %s more fits."
+                            .formatted(
+                                    QuantityFormatter.bytes(
+                                            number(overview, "memory.state.usedBytes")),
+                                    QuantityFormatter.bytes(room.longValue())));
+        }
         String open = openPorts(overview);
         if (!open.isEmpty()) {
             out.println();

@@ -93,6 +93,19 @@ public final class StoredInput {
         return new StoredInput(source, position, length);
     }
 
+    /// Skips the remaining bytes, and returns an input for them that runs `check` before each read from
+    /// the source. The check may throw.
+    public StoredInput checkedBy(Runnable check) {
+        StoredInput rest = split(remaining());
+        return new StoredInput(
+                (target, position) -> {
+                    check.run();
+                    source.read(target, position);
+                },
+                rest.windowEnd,
+                rest.remaining());
+    }
+
     private void refill(int size) {
         int missing = size - window.remaining();
         window =

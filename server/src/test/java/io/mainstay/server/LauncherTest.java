@@ -131,8 +131,23 @@ class LauncherTest {
     void oneFigureSizesTheHeapAndDirectMemory(@TempDir Path program) throws Exception {
         for (String size : List.of("2g", "2G", "2Gi", "2GiB", "2048m", "2048MiB")) {
             assertThat(startWithMemory(program, size))
-                    .contains("-Xmx849m -XX:MaxDirectMemorySize=849m");
+                    .contains("-Xmx1447m -XX:MaxDirectMemorySize=289m -XX:+UseG1GC");
         }
+        assertThat(startWithMemory(program, "512m"))
+                .contains("-Xmx162m -XX:MaxDirectMemorySize=161m")
+                .doesNotContain("GC");
+        assertThat(startWithMemory(program, "1g"))
+                .contains("-Xmx538m -XX:MaxDirectMemorySize=256m");
+        assertThat(
+                        launchedCommand(
+                                program,
+                                Map.of(
+                                        "MAINSTAY_MEMORY",
+                                        "2g",
+                                        "MAINSTAY_JAVA_OPTS",
+                                        "-XX:+UseZGC"),
+                                List.of("start")))
+                .doesNotContain("G1");
         assertThat(startWithMemory(program, "100g")).contains("-Xmx31744m");
         for (String size :
                 List.of(
@@ -167,13 +182,13 @@ class LauncherTest {
         Files.writeString(version1, "9223372036854771712\n");
         assertThat(startWithMemory(program, "")).doesNotContain("-Xmx");
         Files.writeString(version1, (1L << 30) + "\n");
-        assertThat(startWithMemory(program, "")).contains("-Xmx388m");
+        assertThat(startWithMemory(program, "")).contains("-Xmx538m");
         Files.writeString(version2, "max\n");
         assertThat(startWithMemory(program, "")).doesNotContain("-Xmx");
         Files.writeString(version2, (2L << 30) + "\n");
-        assertThat(startWithMemory(program, "")).contains("-Xmx849m");
+        assertThat(startWithMemory(program, "")).contains("-Xmx1447m");
 
-        assertThat(startWithMemory(program, "1g")).contains("-Xmx388m");
+        assertThat(startWithMemory(program, "1g")).contains("-Xmx538m");
         assertThat(
                         launchedCommand(
                                 program,

@@ -46,7 +46,7 @@ final class MemoryReferencePage {
         %s
         ### Direct memory
 
-        These pools share %d%% of the direct memory, which equals the heap size by default, and on a small node %d%% less %d MiB, but at least half.
+        These pools share %d%% of the [direct memory](../operations/sizing.md#memory), and on a small node %d%% less %d MiB, but at least half.
         They get less, down to 1/%d, while the process has allocated more than %d%% in all.
 
         %s

@@ -24,7 +24,7 @@ final class SetRedisLimitCommand extends AdminCommand {
     @Parameters(
             paramLabel = "SIZE",
             description =
-                    "Bytes, KiB, MiB or GiB; or 'auto' for a quarter of the smallest heap in the cluster.")
+                    "Bytes, KiB, MiB or GiB; or 'auto' for the memory that other stored state leaves.")
     private String size = "";
 
     @Override

@@ -8,8 +8,6 @@ public enum HeapLimit {
     PENDING_READS(Unit.ITEMS, Share.of(8 << 10), "Linearizable reads that wait in one raft group"),
     TRAFFIC_FLOWS(Unit.ITEMS, new Share(16 << 10, 0, 20_000), "Flows that a node tracks"),
     TRAFFIC_ITEMS(Unit.ITEMS, new Share(8 << 10, 0, 100_000), "Items in one traffic report"),
-    DELIVERY_WINDOWS(
-            Unit.BYTES, Share.of(8), "Unsent deliveries, in equal shares for each connection"),
     /// For the requests of normal size of one caller of a topic store.
     TOPIC_APPENDS(
             Unit.BYTES,

@@ -12,6 +12,11 @@ import java.lang.management.MemoryType;
 /// @param directBytes the limit for buffers outside the heap
 public record JvmMemory(long heapBytes, long tenuredBytes, long directBytes) {
 
+    private static final int SUSPECT_PERCENT = 90;
+
+    /// The gap to [#SUSPECT_PERCENT] bounds the rate of forced collections.
+    private static final int EXHAUSTED_PERCENT = 85;
+
     /// Loaded on first use, because the management beans delay the start of a command.
     private static final class Current {
         static final JvmMemory LIMITS =
@@ -25,6 +30,21 @@ public record JvmMemory(long heapBytes, long tenuredBytes, long directBytes) {
     /// Returns the limits of a JVM with G1 and the default for direct memory.
     public static JvmMemory ofHeap(long bytes) {
         return new JvmMemory(bytes, bytes, bytes);
+    }
+
+    /// Whether live objects take nearly all of this JVM's heap. It forces a full collection when the
+    /// heap seems full, and is cheap otherwise.
+    static boolean isHeapExhausted() {
+        if (usedHeapPercent() < SUSPECT_PERCENT) {
+            return false;
+        }
+        System.gc();
+        return usedHeapPercent() >= EXHAUSTED_PERCENT;
+    }
+
+    private static long usedHeapPercent() {
+        Runtime runtime = Runtime.getRuntime();
+        return 100 * (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
     }
 
     static long maxHeapBytes() {

@@ -3,11 +3,12 @@ package io.mainstay.common.memory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /// Divides the memory of a node; available from `Platform` and `NodeServices`. Thread-safe.
 ///
 /// ```
-/// smallest heap of the cluster → stored state → one StoreMemory for each StoreKind
+/// smallest capacity in the cluster → stored state → one StoreMemory for each StoreKind
 /// the rest of this node's heap, and its direct memory → one MemoryPool for each PoolKind
 /// ```
 /// Each store has a guaranteed minimum, which the others cannot borrow. Above it, a store may grow
@@ -16,37 +17,55 @@ import java.util.Objects;
 /// room for the smaller ones. The pools yield to the stores; see [PoolBalancer].
 public final class MemoryTree {
 
-    /// The default share of stored state. A replica holds the old and the new state while it installs
-    /// a snapshot, and the Serial collector's old generation has only two thirds of the heap.
-    public static final int STATE_PERCENT = 40;
+    /// The share of the tenured heap for an idle node, full stores and the pools' minimum. The memory
+    /// alarm clears at this level by default.
+    private static final int CAPACITY_PERCENT = 75;
 
-    /// Each store is guaranteed this fraction of the memory for stored state. All minimums together
-    /// leave one store a third of the heap.
-    private static final int MINIMUM_DIVISOR = 130;
+    /// The share of a heap that is too small for that rule.
+    private static final int MIN_CAPACITY_PERCENT = 30;
+
+    /// A node of the previous release needs room for the old and the new state during a catch-up.
+    private static final int PERCENT_BEFORE_FINALIZE = 40;
+
+    /// Each store's guaranteed part of the memory for stored state.
+    private static final Share MINIMUM = new Share(130, 1, 2 << 20);
 
     private static final int SIZE_PER_FREE_BYTE = 20;
-
-    /// Leaves one store a quarter of the heap.
-    private static final int MIN_STATE_PERCENT = 30;
 
     private final JvmMemory jvm;
     private final PoolBalancer pools;
     private final long configuredStateBytes;
     private final List<StoreMemory> stores;
+    private final long capacityBytes;
+    private final BooleanSupplier isHeapExhausted;
     private volatile long peerHeapBytes = Long.MAX_VALUE;
+    private volatile long peerCapacityBytes = Long.MAX_VALUE;
+    private volatile BooleanSupplier isFinalized = () -> true;
 
-    /// @param stateBytes the memory for stored state; 0 for [#STATE_PERCENT] of the smallest heap
+    /// Creates a tree for a simulated heap, which is never exhausted.
     public MemoryTree(JvmMemory jvm, long stateBytes) {
+        this(jvm, stateBytes, () -> false);
+    }
+
+    /// @param stateBytes the memory for stored state; 0 for the smallest capacity in the cluster
+    public MemoryTree(JvmMemory jvm, long stateBytes, BooleanSupplier isHeapExhausted) {
         this.jvm = jvm;
         this.pools = new PoolBalancer(jvm);
         this.configuredStateBytes = stateBytes;
+        this.isHeapExhausted = isHeapExhausted;
+        this.capacityBytes =
+                Math.max(
+                        jvm.heapBytes() / 100 * MIN_CAPACITY_PERCENT,
+                        jvm.tenuredBytes() / 100 * CAPACITY_PERCENT
+                                - PoolBalancer.IDLE_HEAP_BYTES
+                                - jvm.heapBytes() / PoolBalancer.MIN_HEAP_DIVISOR);
         this.stores =
                 Arrays.stream(StoreKind.values()).map(kind -> new StoreMemory(this, kind)).toList();
     }
 
     /// Returns a tree for this JVM's heap. See the constructor.
     public static MemoryTree ofJvm(long stateBytes) {
-        return new MemoryTree(JvmMemory.current(), stateBytes);
+        return new MemoryTree(JvmMemory.current(), stateBytes, JvmMemory::isHeapExhausted);
     }
 
     public JvmMemory jvm() {
@@ -72,9 +91,25 @@ public final class MemoryTree {
         pools.maintain(usedBytes);
     }
 
-    /// Sets the smallest heap among the other nodes; `Long.MAX_VALUE` if none is known.
-    public void setSmallestPeerHeap(long bytes) {
-        peerHeapBytes = bytes;
+    /// Sets the smallest heap and capacity among the other nodes; `Long.MAX_VALUE` if none is known.
+    public void setSmallestPeer(long heapBytes, long capacityBytes) {
+        peerHeapBytes = heapBytes;
+        peerCapacityBytes = capacityBytes;
+    }
+
+    /// Sets the condition under which the stores may use the whole capacity. Every write tests it.
+    public void useCapacityWhen(BooleanSupplier condition) {
+        isFinalized = condition;
+    }
+
+    /// Returns the stored state that this node's heap can hold.
+    public long capacityBytes() {
+        return capacityBytes;
+    }
+
+    /// See [JvmMemory#isHeapExhausted].
+    public boolean isHeapExhausted() {
+        return isHeapExhausted.getAsBoolean();
     }
 
     /// Returns this node's max heap.
@@ -98,19 +133,16 @@ public final class MemoryTree {
         return configuredStateBytes > 0 ? configuredStateBytes : defaultStateBytes();
     }
 
-    /// On a small heap, the Serial collector's old generation has no room for [#STATE_PERCENT].
     private long defaultStateBytes() {
-        long heap = smallestHeapBytes();
-        long bytes = heap / 100 * STATE_PERCENT;
-        if (jvm.tenuredBytes() == jvm.heapBytes()) {
-            return bytes;
-        }
-        long tenured = (long) ((double) heap * jvm.tenuredBytes() / jvm.heapBytes());
-        long room =
-                tenured / 100 * PoolBalancer.HEAP_PERCENT
-                        - PoolBalancer.IDLE_HEAP_BYTES
-                        - heap / PoolBalancer.MIN_HEAP_DIVISOR;
-        return Math.clamp(room, heap / 100 * MIN_STATE_PERCENT, bytes);
+        long bytes = Math.min(capacityBytes, peerCapacityBytes);
+        return isFinalized.getAsBoolean()
+                ? bytes
+                : Math.min(bytes, smallestHeapBytes() / 100 * PERCENT_BEFORE_FINALIZE);
+    }
+
+    /// Returns the size that any store can still add, unless its own max is lower.
+    public long roomBytes() {
+        return Math.max(0, maxShareBytes() - stateUsedBytes());
     }
 
     public long stateUsedBytes() {
@@ -124,7 +156,7 @@ public final class MemoryTree {
     }
 
     public long minimumBytes() {
-        return Math.ceilDiv(stateLimitBytes(), MINIMUM_DIVISOR);
+        return MINIMUM.applyTo(stateLimitBytes());
     }
 
     /// Returns the size that a store can reach while the others are empty.

@@ -3,13 +3,13 @@ package io.mainstay.common.memory;
 /// The stores that keep replicated state in the heap.
 public enum StoreKind {
     INSTANCES("instances", "service instances", 1, ""),
-    DOCUMENTS("documents", "current versions of documents", 4, "documents.max-bytes"),
+    DOCUMENTS("documents", "current versions of documents", 1, "documents.max-bytes"),
     DOCUMENT_HISTORY("history", "past versions of documents", 16, "documents.history-bytes"),
     /// The keyspace has its own limit in its log.
     KEYS("keys", "Redis keys", 1, ""),
-    ZNODES("znodes", "znodes", 3, "coordination.max-tree-bytes"),
+    ZNODES("znodes", "znodes", 1, "coordination.max-tree-bytes"),
     LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
-    KV("kv", "etcd and Consul keys", 4, "kv.max-bytes"),
+    KV("kv", "etcd and Consul keys", 1, "kv.max-bytes"),
     KV_HISTORY("kvHistory", "past revisions of etcd and Consul keys", 16, "kv.history-bytes"),
     QUEUES("queues", "queues, exchanges and bindings", 1, ""),
     TOPICS("topics", "topics, partitions and consumer groups", 1, ""),

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -47,12 +48,36 @@ class MemoryTreeTest {
     }
 
     @Test
-    void oneStoreAloneGetsAThirdOfTheHeap() {
-        assertThat(fill(KEYS)).isGreaterThan(HEAP_BYTES / 3);
+    void oneStoreAloneGetsFortyPercentOfANodeWithTwoGibibytes() {
+        MemoryTree node = new MemoryTree(new JvmMemory(1_447 * MIB, 1_447 * MIB, 289 * MIB), 0);
+
+        assertThat(List.of(KEYS, ZNODES, DOCUMENTS, StoreKind.KV))
+                .allMatch(kind -> node.store(kind).limitBytes() > 2_048 * MIB * 2 / 5);
+    }
+
+    @Test
+    void limitsRiseWhenTheClusterIsFinalized() {
+        tree.useCapacityWhen(() -> false);
+        assertThat(fill(KEYS)).isBetween(HEAP_BYTES / 3, HEAP_BYTES * 2 / 5);
+
+        tree.useCapacityWhen(() -> true);
+        assertThat(fill(KEYS)).isGreaterThan(240 * MIB);
+    }
+
+    @Test
+    void theRoomFitsInTheLargestStore() {
+        write(INSTANCES, 20 * MIB);
+        write(KEYS, 100 * MIB);
+
+        assertThat(write(KEYS, tree.roomBytes())).isTrue();
+        assertThat(tree.roomBytes()).isZero();
+        assertThat(write(KEYS, 5 * MIB)).isFalse();
     }
 
     @Test
     void aStoreStopsAtItsOwnMaxAndNamesItsSetting() {
+        tree.store(DOCUMENTS).configure(HEAP_BYTES / 4);
+
         assertThat(fill(DOCUMENTS)).isBetween(HEAP_BYTES / 4 - STEP_BYTES, HEAP_BYTES / 4);
         assertThat(tree.store(DOCUMENTS).reserve(STEP_BYTES)).contains("documents.max-bytes");
     }
@@ -69,11 +94,11 @@ class MemoryTreeTest {
 
     @Test
     void writesInFlightCountForAllStores() {
-        assertThat(tree.store(ZNODES).reserve(150 * MIB)).isNull();
+        assertThat(tree.store(ZNODES).reserve(240 * MIB)).isNull();
         assertThat(write(ZNODES, 30 * MIB)).isFalse();
         assertThat(write(KEYS, 100 * MIB)).isFalse();
 
-        tree.store(ZNODES).release(150 * MIB);
+        tree.store(ZNODES).release(240 * MIB);
         assertThat(write(KEYS, 100 * MIB)).isTrue();
     }
 
@@ -100,9 +125,9 @@ class MemoryTreeTest {
 
     @Test
     void aConfiguredMaxIsReachedEvenAboveTheMemoryForState() {
-        tree.store(ZNODES).configure(300 * MIB);
+        tree.store(ZNODES).configure(400 * MIB);
 
-        assertThat(fill(ZNODES)).isBetween(300 * MIB - STEP_BYTES, 300 * MIB);
+        assertThat(fill(ZNODES)).isBetween(400 * MIB - STEP_BYTES, 400 * MIB);
         assertThat(write(ROW_LOCKS, tree.minimumBytes())).isTrue();
     }
 
@@ -114,12 +139,12 @@ class MemoryTreeTest {
     }
 
     @Test
-    void limitsFollowTheSmallestHeap() {
-        tree.setSmallestPeerHeap(HEAP_BYTES / 2);
-        assertThat(fill(ZNODES)).isLessThanOrEqualTo(HEAP_BYTES / 6);
+    void limitsFollowTheSmallestCapacity() {
+        tree.setSmallestPeer(HEAP_BYTES / 2, 80 * MIB);
+        assertThat(fill(ZNODES)).isBetween(64 * MIB, 80 * MIB);
 
-        tree.setSmallestPeerHeap(HEAP_BYTES * 2);
-        assertThat(fill(ZNODES)).isBetween(HEAP_BYTES / 3 - STEP_BYTES, HEAP_BYTES / 3);
+        tree.setSmallestPeer(HEAP_BYTES * 2, HEAP_BYTES);
+        assertThat(fill(ZNODES)).isBetween(240 * MIB, tree.capacityBytes());
     }
 
     @Test

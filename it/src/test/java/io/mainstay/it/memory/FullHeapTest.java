@@ -7,7 +7,6 @@ import static io.mainstay.it.memory.FullStores.hasProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.cli.CliJson;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.platform.sim.LongTest;
@@ -97,16 +96,6 @@ class FullHeapTest {
         }
     }
 
-    /// Returns a field of the raft group that has the documents and the default tree.
-    private static long offset(NodeProcess node, String field) throws Exception {
-        return CliJson.list(FullStores.overview(node), "groups").stream()
-                .filter(group -> "services 1".equals(CliJson.member(group, "name")))
-                .mapToLong(group -> ((Number) CliJson.member(group, field)).longValue())
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /// The replica holds its old state until it has loaded the new one.
     @Test
     void aFullReplicaInstallsASnapshotOfDifferentState() throws Exception {
         try (TestCluster<NodeProcess> cluster =
@@ -117,7 +106,7 @@ class FullHeapTest {
             stores.fill(StoreKind.DOCUMENTS, cluster.node(1));
             stores.assertReadable(lagging);
 
-            long endOffset = offset(lagging, "endOffset");
+            long endOffset = FullStores.groupField(lagging, "services 1", "endOffset");
             lagging.kill();
             for (int round = 0; round < 2; round++) {
                 stores.deleteAll(StoreKind.ZNODES, cluster.node(1));
@@ -127,7 +116,9 @@ class FullHeapTest {
                 Conditions.await(
                         "a truncated log",
                         TIMEOUT,
-                        () -> offset(node, "logStartOffset") > endOffset);
+                        () ->
+                                FullStores.groupField(node, "services 1", "logStartOffset")
+                                        > endOffset);
             }
             lagging.restart();
             cluster.awaitBalanced();

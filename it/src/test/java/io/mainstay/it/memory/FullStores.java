@@ -177,6 +177,15 @@ public final class FullStores {
         return ((Number) CliJson.at(overview(node), "memory." + path)).longValue();
     }
 
+    /// Returns a numeric field of a node's replica.
+    static long groupField(TestNode node, String group, String field) throws Exception {
+        return CliJson.list(overview(node), "groups").stream()
+                .filter(each -> group.equals(CliJson.member(each, "name")))
+                .mapToLong(each -> ((Number) CliJson.member(each, field)).longValue())
+                .findFirst()
+                .orElseThrow();
+    }
+
     public static Map<?, ?> pools(TestNode node) throws Exception {
         return (Map<?, ?>) CliJson.at(overview(node), "memory.pools");
     }

@@ -324,6 +324,7 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
     public synchronized void setPlacementIntent(Supplier<DataGroups> source, FeatureGate gate) {
         intent = source;
         features = gate;
+        ownMember.setFeatures(gate);
     }
 
     /// See [DataGroups#minReplicas].
@@ -391,7 +392,7 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
             reconciler = voterReconciler;
         }
         membershipCheck.tick(known.others());
-        memory.setSmallestPeerHeap(machine.members().smallestPeerHeapBytes(opened.nodeId()));
+        ownMember.followSmallestPeer(opened.nodeId());
         // Renew even before the raft groups are served: peers reject a node whose certificate
         // expired while it was down.
         keys.renew(machine.members(), opened);

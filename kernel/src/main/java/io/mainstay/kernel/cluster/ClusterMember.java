@@ -68,6 +68,9 @@ public record ClusterMember(
     /// The key in `clients` for the node's max heap in bytes, from format level 6.
     private static final String HEAP_KEY = "heap";
 
+    /// The key in `clients` for the bytes of stored state that fit the node's heap, from format level 7.
+    private static final String CAPACITY_KEY = "capacity";
+
     /// The keys in `clients` for the [NodeRoles] of a reserved node, from format level 6.
     private static final String ROLES_KEY = "roles";
 
@@ -109,6 +112,15 @@ public record ClusterMember(
 
     ClusterMember withHeapBytes(long bytes) {
         return with(HEAP_KEY, bytes == 0 ? null : Long.toString(bytes));
+    }
+
+    /// Returns the stored state that fits the node's heap; 0 if it has not reported that.
+    long capacityBytes() {
+        return Long.parseLong(clients.getOrDefault(CAPACITY_KEY, "0"));
+    }
+
+    ClusterMember withCapacityBytes(long bytes) {
+        return with(CAPACITY_KEY, bytes == 0 ? null : Long.toString(bytes));
     }
 
     public NodeRoles roles() {
@@ -178,6 +190,7 @@ public record ClusterMember(
         listeners.remove(LEADS_KEY);
         listeners.remove(REPLICAS_KEY);
         listeners.remove(HEAP_KEY);
+        listeners.remove(CAPACITY_KEY);
         listeners.remove(PART_KEY);
         listeners.remove(ROLES_KEY);
         listeners.remove(NAMESPACE_KEY);

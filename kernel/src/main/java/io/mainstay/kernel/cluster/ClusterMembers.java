@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /// The members of the cluster and the open invitations, each of which lets one node join with a
 /// token. Immutable.
@@ -87,12 +88,13 @@ public record ClusterMembers(
         return addresses;
     }
 
-    /// Returns the smallest heap that a node other than `self` has reported, even if it is down now;
+    /// Returns the smallest size that a node other than `self` has reported, even if it is down now;
     /// `Long.MAX_VALUE` if there is none.
-    long smallestPeerHeapBytes(int self) {
+    long smallestOfPeers(int self, ToLongFunction<ClusterMember> size) {
         return byNode.values().stream()
-                .filter(member -> member.node() != self && member.heapBytes() > 0)
-                .mapToLong(ClusterMember::heapBytes)
+                .filter(member -> member.node() != self)
+                .mapToLong(size)
+                .filter(bytes -> bytes > 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

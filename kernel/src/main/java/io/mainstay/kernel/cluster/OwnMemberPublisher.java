@@ -3,6 +3,8 @@ package io.mainstay.kernel.cluster;
 import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
 
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.placement.NodeRoles;
 
@@ -18,6 +20,7 @@ final class OwnMemberPublisher {
     private final ClusterManager cluster;
     private final String release;
     private final MemoryTree memory;
+    private volatile FeatureGate features = FeatureGate.at(FormatLevel.MINIMUM);
     private volatile String zone = "";
     private volatile NodeRoles roles = NodeRoles.ALL;
     private volatile SortedMap<String, String> clients = new TreeMap<>();
@@ -28,6 +31,19 @@ final class OwnMemberPublisher {
         this.cluster = cluster;
         this.release = release;
         this.memory = memory;
+    }
+
+    void setFeatures(FeatureGate gate) {
+        features = gate;
+        memory.useCapacityWhen(() -> gate.isEnabled(Feature.FULL_HEAP));
+    }
+
+    /// Limits the stored state to what the other members have published.
+    void followSmallestPeer(int self) {
+        ClusterMembers members = cluster.members();
+        memory.setSmallestPeer(
+                members.smallestOfPeers(self, ClusterMember::heapBytes),
+                members.smallestOfPeers(self, ClusterMember::capacityBytes));
     }
 
     void setZone(String name) {
@@ -104,6 +120,10 @@ final class OwnMemberPublisher {
     }
 
     private ClusterMember withHeapAndRoles(ClusterMember member) {
-        return member.withHeapBytes(memory.heapBytes()).withRoles(roles);
+        // The previous release would take the capacity for a listener.
+        long capacity = features.isEnabled(Feature.FULL_HEAP) ? memory.capacityBytes() : 0;
+        return member.withHeapBytes(memory.heapBytes())
+                .withCapacityBytes(capacity)
+                .withRoles(roles);
     }
 }

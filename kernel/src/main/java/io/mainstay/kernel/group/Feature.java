@@ -38,7 +38,10 @@ public enum Feature {
     SCOPED_PUBLISHERS(FormatLevel.V0_5),
 
     /// A topic or queue with one replica can acknowledge messages before they are synced.
-    ASYNC_FLUSH(FormatLevel.V0_5);
+    ASYNC_FLUSH(FormatLevel.V0_5),
+
+    /// Stored state may use the heap that was kept for a second copy during a catch-up.
+    FULL_HEAP(FormatLevel.V0_5);
 
     private final int level;
 

@@ -206,6 +206,12 @@ public final class RaftGroups implements AutoCloseable {
         schedulers.start();
     }
 
+    /// Completes with the name of a group whose leader's snapshot does not fit in the heap beside its
+    /// old state. The group is fenced, and loads that snapshot at the next start.
+    public CompletableFuture<String> restartRequested() {
+        return wiring.restartRequested;
+    }
+
     public RaftLatencies latencies() {
         return wiring.latencies();
     }

@@ -121,6 +121,9 @@ public final class FaultMix {
     /// Mean time between two periods in which a node has no room for the entries of its leaders.
     int fullDiskMs;
 
+    /// Share of the snapshot loads that find no room beside the old state.
+    double exhaustedHeapShare;
+
     /// The size of each node's disk.
     public long diskBytes = 64L << 20;
 

@@ -67,6 +67,24 @@ class RaftSimulationTest {
     }
 
     @Test
+    void replicasWithoutRoomForASnapshotRestartAndLoseNothing() {
+        SimChecker.Counts total =
+                SimulationRunner.run(
+                        "kernel RaftSimulationTest#replicasWithoutRoomForASnapshotRestartAndLoseNothing",
+                        3,
+                        3,
+                        () ->
+                                FaultMix.allFaultsWith(
+                                        mix -> {
+                                            mix.exhaustedHeapShare = 0.3;
+                                            mix.snapshotBytes = 2_000;
+                                        }),
+                        LedgerWorkload::new,
+                        PlantedBug.NONE);
+        assertThat(total.restartsForSnapshots).isPositive();
+    }
+
+    @Test
     @LongTest
     void votersWhoseDriversSyncLoseNothing() {
         SimulationRunner.run(

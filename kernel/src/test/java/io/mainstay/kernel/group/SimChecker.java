@@ -18,6 +18,7 @@ public final class SimChecker {
         long unknown;
         long voterChanges;
         long stepsAheadOfLog;
+        long restartsForSnapshots;
         long replicasAdded;
         long replicasRemoved;
         long submitted;
@@ -47,6 +48,7 @@ public final class SimChecker {
             unknown += other.unknown;
             voterChanges += other.voterChanges;
             stepsAheadOfLog += other.stepsAheadOfLog;
+            restartsForSnapshots += other.restartsForSnapshots;
             replicasAdded += other.replicasAdded;
             replicasRemoved += other.replicasRemoved;
             submitted += other.submitted;

@@ -1,6 +1,8 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.memory.JvmMemory;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.EngineTimeouts;
@@ -8,6 +10,7 @@ import io.mainstay.kernel.group.engine.Fence;
 import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.engine.GroupEngine;
 import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.HeapExhaustedException;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.engine.LocalGroup;
@@ -155,7 +158,8 @@ public final class SimNode {
                         time,
                         new SplittableRandom(random.nextLong()),
                         seen,
-                        new EventThreads(incarnation));
+                        new EventThreads(incarnation),
+                        new MemoryTree(JvmMemory.current(), 0, this::isHeapExhausted));
         RaftGroupsConfig config =
                 new RaftGroupsConfig(
                         id,
@@ -189,12 +193,25 @@ public final class SimNode {
                         group -> machines(host, plant, group.id()),
                         new Wiring(simulation.network.linkOf(this)));
         segments.onStarted(groups.segments());
+        groups.restartRequested()
+                .thenRun(() -> schedule(SimScheduler.MS, this::restartForSnapshot));
         groups.addReplicaListener(leadership);
         up = true;
         syncDue = false;
         shards.clear();
         groups.schedulers.all().forEach(each -> shards.add(new SimShard(this, each, random)));
         simulation.workload.onNodeStarted(host);
+    }
+
+    private boolean isHeapExhausted() {
+        double share = simulation.mix.exhaustedHeapShare;
+        return share > 0 && !simulation.isHealed() && random.nextDouble() < share;
+    }
+
+    /// The restart may itself be interrupted by a power cut.
+    private void restartForSnapshot() {
+        simulation.checker.counts.restartsForSnapshots++;
+        simulation.crash(this, random.nextBoolean());
     }
 
     JournalStats journalStats() {
@@ -423,7 +440,9 @@ public final class SimNode {
         if (cause instanceof SimulationFailure found) {
             throw found;
         }
-        if (!(cause instanceof InjectedFault || cause instanceof QuorumLostException)
+        if (!(cause instanceof InjectedFault
+                        || cause instanceof QuorumLostException
+                        || cause instanceof HeapExhaustedException)
                 && !group.isRemoved()) {
             throw new SimulationFailure(
                     "group %d of node %d is fenced: %s".formatted(group.id(), id, cause), cause);

@@ -1,8 +1,7 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.node.RestartRequiredException;
 import io.mainstay.server.node.StartedNode;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /// Runs the node of this process until a signal shuts it down.
 final class NodeRunner {
@@ -30,20 +30,51 @@ final class NodeRunner {
 
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
+    private boolean hasShutdownHook;
+
     NodeRunner(NodeStarter starter, NodeConfig config) {
         this.starter = starter;
         this.config = config;
     }
 
-    /// Starts the node and returns when it serves clients.
+    /// Runs the node, and returns after a shutdown signal.
     ///
-    /// @param file the ready file that receives the addresses; null for none
-    /// @throws IOException with a user-facing message
-    StartedNode start(@Nullable Path file) throws IOException {
+    /// @param readyFile receives the addresses; null for none
+    /// @param onReady runs after each start, when the node serves clients
+    /// @throws IOException with a user-facing message, if the node cannot start or can no longer serve
+    void run(@Nullable Path readyFile, Consumer<StartedNode> onReady)
+            throws IOException, InterruptedException {
+        while (true) {
+            try {
+                runOnce(readyFile, onReady);
+                return;
+            } catch (RestartRequiredException e) {
+                LOG.warn("Restarting the node within its process. {}", e.getMessage());
+            }
+        }
+    }
+
+    /// Leaves no reference to the node, whose state must be garbage before the next start.
+    private void runOnce(@Nullable Path readyFile, Consumer<StartedNode> onReady)
+            throws IOException, InterruptedException {
         StartedNode started = starter.start(config);
         node.set(started);
-        Runtime.getRuntime()
-                .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stop));
+        if (!hasShutdownHook) {
+            hasShutdownHook = true;
+            Runtime.getRuntime()
+                    .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stop));
+        }
+        publishAddresses(started, readyFile);
+        systemd.notifyReady();
+        onReady.accept(started);
+        await(CompletableFuture.anyOf(stopped, started.shutdownRequested()));
+        if (!stopped.isDone()) {
+            closeNode();
+            throw started.shutdownRequested().join();
+        }
+    }
+
+    private void publishAddresses(StartedNode started, @Nullable Path file) throws IOException {
         Path listeners = config.dataDir().resolve(RunningNodeProbe.LISTENERS_FILE);
         updateReadyFile(listeners, started.addresses());
         if (file != null) {
@@ -56,8 +87,6 @@ final class NodeRunner {
                         updateReadyFile(file, addresses);
                     }
                 });
-        systemd.notifyReady();
-        return started;
     }
 
     private static void updateReadyFile(Path file, Map<String, String> addresses) {
@@ -72,27 +101,18 @@ final class NodeRunner {
     private void stop() {
         try {
             systemd.notifyStopping();
-            StartedNode current = node.getAndSet(null);
-            if (current != null) {
-                current.close();
-            }
+            closeNode();
         } finally {
             stopped.complete(null);
         }
     }
 
-    /// Returns after a shutdown signal.
-    ///
-    /// @throws CliException if the node can no longer serve clients
-    void awaitShutdown() throws InterruptedException {
-        StartedNode current = node.get();
+    /// Synchronized, so that a signal waits for a close that has begun.
+    private synchronized void closeNode() {
+        StartedNode current = node.getAndSet(null);
         if (current != null) {
-            await(CompletableFuture.anyOf(stopped, current.shutdownRequested()));
-            if (current.shutdownRequested().isDone()) {
-                throw new CliException(ExitCode.FAILED, current.shutdownRequested().join());
-            }
+            current.close();
         }
-        await(stopped);
     }
 
     private static void await(CompletableFuture<?> event) throws InterruptedException {

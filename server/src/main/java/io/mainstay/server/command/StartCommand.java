@@ -103,8 +103,7 @@ public final class StartCommand implements Callable<Integer> {
             if (discard) {
                 DataDirectoryDiscarder.discardIfObsolete(config);
             }
-            printBanner(runner.start(readyFile), config);
-            runner.awaitShutdown();
+            runner.run(readyFile, node -> printBanner(node, config));
             return ExitCode.OK;
         } catch (PortUnavailableException inUse) {
             throw new CliException(ExitCode.CONFLICT, errorMessage(inUse), inUse);

@@ -313,7 +313,7 @@ public final class SettingsCatalog {
                         "bytes",
                         0,
                         1024 * GIB,
-                        "Heap for the stored state of all features together, such as instances, documents, keys and znodes. 0 means 40 % of the smallest heap in the cluster. Use the same value on all nodes."));
+                        "Heap for the stored state of all features together, such as instances, documents, keys and znodes. 0 means as much as fits the smallest heap in the cluster: about two thirds of a large one. Use the same value on all nodes."));
         to.add(
                 Setting.number(
                         "disk.watermark-bytes",

@@ -188,6 +188,7 @@ public final class MemoryMonitor {
                 liveBytes.getAsLong(),
                 runtime.totalMemory() - runtime.freeMemory(),
                 memory.heapBytes(),
+                memory.roomBytes(),
                 new MemoryUseJson(memory.stateUsedBytes(), memory.stateLimitBytes()),
                 stores,
                 new MemoryUseJson(pools.heapUsedBytes(), pools.heapLimitBytes()),

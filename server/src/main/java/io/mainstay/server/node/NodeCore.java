@@ -21,6 +21,7 @@ import io.mainstay.server.node.NodeCoreOpener.Purpose;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// A node without its heads (protocol listeners): the locked data directory, the journal, the raft
 /// groups and the domains (feature modules), all ready. It is not reachable from outside the
@@ -78,6 +79,16 @@ public record NodeCore(
             return NodeCoreOpener.open(
                     config, new NodeServices(), progress, Purpose.INSPECT, listener);
         }
+    }
+
+    /// Returns a future for the reason why the node must be closed: its removal from the cluster, or
+    /// a [RestartRequiredException].
+    CompletableFuture<IOException> shutdownRequested() {
+        CompletableFuture<IOException> reason = new CompletableFuture<>();
+        cluster.removed().thenAccept(message -> reason.complete(new NodeStartException(message)));
+        groups.restartRequested()
+                .thenAccept(group -> reason.complete(new RestartRequiredException(group)));
+        return reason;
     }
 
     /// Starts placing replicas, which a trial start does not.

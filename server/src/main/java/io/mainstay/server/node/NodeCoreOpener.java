@@ -219,8 +219,8 @@ final class NodeCoreOpener {
                 new NodeCore(
                         platform, journal, groups, services, List.copyOf(domains), cluster, parts);
         if (startsDomains) {
-            StartupRemovalGuard.runGuarded(
-                    cluster.removed(),
+            StartupGuard.runGuarded(
+                    core.shutdownRequested(),
                     () -> new DomainStarter(core).start(config, placement, isNew, progress));
         }
         return core;

@@ -113,7 +113,7 @@ public final class ServerNode implements StartedNode {
     private final HeadManager heads;
     private final UnavailableListeners unavailable;
 
-    private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
+    private final CompletableFuture<IOException> shutdownRequested = new CompletableFuture<>();
 
     /// Set once every listener is open.
     private volatile boolean hasStarted;
@@ -191,7 +191,7 @@ public final class ServerNode implements StartedNode {
             }
             core.cluster().onStarted(listeners.published(node.addresses()));
             node.watchAddresses(bound -> core.cluster().setListeners(listeners.published(bound)));
-            core.cluster().removed().thenAccept(node.shutdownRequested::complete);
+            core.shutdownRequested().thenAccept(node.shutdownRequested::complete);
             if (plan != null) {
                 progress.step(() -> "applying the migration plan");
                 plan.apply(
@@ -583,7 +583,7 @@ public final class ServerNode implements StartedNode {
     }
 
     @Override
-    public CompletableFuture<String> shutdownRequested() {
+    public CompletableFuture<IOException> shutdownRequested() {
         return shutdownRequested;
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +18,8 @@ public interface StartedNode extends AutoCloseable {
     }
 
     /// Completes with a user-facing reason when the node can no longer serve clients. The caller
-    /// must then close it.
-    default CompletableFuture<String> shutdownRequested() {
+    /// must then close it, and start it again after a [RestartRequiredException].
+    default CompletableFuture<IOException> shutdownRequested() {
         return new CompletableFuture<>();
     }
 

@@ -3,17 +3,18 @@ package io.mainstay.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.cli.CliException;
 import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.node.RestartRequiredException;
 import io.mainstay.server.node.StartedNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 class NodeRunnerTest {
@@ -21,7 +22,8 @@ class NodeRunnerTest {
     @TempDir Path directory;
 
     private static final class Fake implements StartedNode {
-        private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
+        private final CompletableFuture<IOException> shutdownRequested = new CompletableFuture<>();
+        private boolean isClosed;
         private Consumer<Map<String, String>> watcher = _ -> {};
 
         @Override
@@ -35,33 +37,53 @@ class NodeRunnerTest {
         }
 
         @Override
-        public CompletableFuture<String> shutdownRequested() {
+        public CompletableFuture<IOException> shutdownRequested() {
             return shutdownRequested;
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            isClosed = true;
+        }
+    }
+
+    private NodeRunner runner(NodeStarter starter) throws Exception {
+        return new NodeRunner(
+                starter,
+                ConfigLoader.load(null, Map.of("data.dir", directory.toString()), Map.of()));
     }
 
     @Test
-    void readyFileFollowsTheListenersUntilTheNodeShutsDown() throws Exception {
+    void readyFileFollowsTheListenersUntilTheNodeShutsDown() {
         Fake node = new Fake();
-        NodeRunner running =
-                new NodeRunner(
-                        _ -> node,
-                        ConfigLoader.load(
-                                null, Map.of("data.dir", directory.toString()), Map.of()));
         Path ready = directory.resolve("ready.json");
+        Consumer<StartedNode> onReady =
+                _ -> {
+                    assertThat(ready).content().contains("http://node:1").doesNotContain("kafka");
+                    node.watcher.accept(Map.of("http", "http://node:1", "kafka", "kafka://node:2"));
+                    assertThat(ready).content().contains("kafka://node:2");
+                    node.shutdownRequested.complete(new IOException("the node was removed"));
+                };
 
-        assertThat(running.start(ready).addresses()).containsEntry("http", "http://node:1");
-        assertThat(Files.readString(ready)).contains("http://node:1").doesNotContain("kafka");
-
-        node.watcher.accept(Map.of("http", "http://node:1", "kafka", "kafka://node:2"));
-        assertThat(Files.readString(ready)).contains("kafka://node:2");
-
-        node.shutdownRequested.complete("the node was removed");
-        assertThatThrownBy(running::awaitShutdown)
-                .isInstanceOf(CliException.class)
+        assertThatThrownBy(() -> runner(_ -> node).run(ready, onReady))
                 .hasMessage("the node was removed");
+        assertThat(node.isClosed).isTrue();
+    }
+
+    @Test
+    void aNodeThatMustRestartDuringOrAfterItsStartIsStartedAgain() {
+        Fake serving = new Fake();
+        serving.shutdownRequested.complete(new RestartRequiredException("keyspace"));
+        AtomicInteger starts = new AtomicInteger();
+        NodeStarter starter =
+                _ ->
+                        switch (starts.incrementAndGet()) {
+                            case 1 -> throw new RestartRequiredException("services 1");
+                            case 2 -> serving;
+                            default -> throw new IOException("closed: " + serving.isClosed);
+                        };
+
+        assertThatThrownBy(() -> runner(starter).run(null, _ -> {})).hasMessage("closed: true");
+        assertThat(starts).hasValue(3);
     }
 }

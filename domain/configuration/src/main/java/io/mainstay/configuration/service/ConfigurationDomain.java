@@ -54,7 +54,7 @@ public final class ConfigurationDomain implements Domain {
                     "bytes",
                     0,
                     1L << 40,
-                    "Max size of the current versions of all documents, counted as their content plus about 700 bytes each. Above it, writes that add data are rejected. 0 means a quarter of the smallest heap. Other stored state can lower it; see memory.state-bytes.");
+                    "Max size of the current versions of all documents, counted as their content plus about 700 bytes each. Above it, writes that add data are rejected. 0 means no limit of its own. All stored state shares memory.state-bytes.");
     private static final Setting HISTORY_BYTES =
             Setting.number(
                     "documents.history-bytes",

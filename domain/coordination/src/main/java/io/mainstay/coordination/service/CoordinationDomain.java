@@ -133,7 +133,7 @@ public final class CoordinationDomain implements Domain {
                         "bytes",
                         0,
                         1L << 40,
-                        "Max estimated heap of all znodes, with their names and ACLs. Above it, writes that grow a tree are rejected. 0 means a third of the smallest heap. Other stored state can lower it; see memory.state-bytes."),
+                        "Max estimated heap of all znodes, with their names and ACLs. Above it, writes that grow a tree are rejected. 0 means no limit of its own. All stored state shares memory.state-bytes."),
                 Setting.number(
                         CONTAINER_SWEEP,
                         Integer.toString(usual.containerSweepMs()),
@@ -194,7 +194,7 @@ public final class CoordinationDomain implements Domain {
                     groups.group(GroupKind.SERVICES.id(tree.number)),
                     rpc,
                     limits,
-                    new TreeMemoryLimit(memory),
+                    memory,
                     quotas);
         }
         ticker =

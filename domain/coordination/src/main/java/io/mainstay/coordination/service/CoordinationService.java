@@ -7,6 +7,7 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
@@ -115,7 +116,7 @@ public final class CoordinationService implements Coordination {
             PeerRpc rpc,
             int tree,
             CoordinationLimits limits,
-            TreeMemoryLimit memory,
+            StoreMemory memory,
             NamespaceQuota.Lookup quotas) {
         this.platform = platform;
         this.machine = machine;

@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
@@ -34,7 +35,7 @@ final class TreeRuntime {
             RaftGroup group,
             PeerRpc rpc,
             CoordinationLimits limits,
-            TreeMemoryLimit memory,
+            StoreMemory memory,
             NamespaceQuota.Lookup quotas) {
         service =
                 new CoordinationService(

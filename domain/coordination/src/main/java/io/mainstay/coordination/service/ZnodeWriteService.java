@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -44,7 +45,7 @@ final class ZnodeWriteService {
     private final WatchManager watches;
     private final CommandWriter<Object> commands;
     private final NamespaceCommands scope;
-    private final TreeMemoryLimit memory;
+    private final StoreMemory memory;
     private final Clock clock;
 
     /// The kernel rejects a large command when too many are in flight, and that costs a ZooKeeper
@@ -59,7 +60,7 @@ final class ZnodeWriteService {
             WatchManager watches,
             CommandWriter<Object> commands,
             NamespaceCommands scope,
-            TreeMemoryLimit memory,
+            StoreMemory memory,
             MemoryPool largeWrites,
             Clock clock) {
         this.machine = machine;
@@ -105,8 +106,8 @@ final class ZnodeWriteService {
             reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLargeMessage(command), done);
             return;
         }
-        long growth = TreeMemoryLimit.growth(tree(), write.changes());
-        String noMemoryReason = memory.reserve(machine, growth);
+        long growth = ZnodeGrowth.of(tree(), write.changes());
+        String noMemoryReason = memory.reserve(growth);
         if (noMemoryReason != null) {
             reject(chain, write, CoordinationError.TREE_FULL, noMemoryReason, done);
             return;
@@ -187,8 +188,8 @@ final class ZnodeWriteService {
             done.accept(new ImportOutcome.Rejected("the batch has " + tooLargeMessage(command)));
             return;
         }
-        long growth = TreeMemoryLimit.growthOfImport(tree(), znodes);
-        String noMemoryReason = memory.reserve(machine, growth);
+        long growth = ZnodeGrowth.ofImport(tree(), znodes);
+        String noMemoryReason = memory.reserve(growth);
         if (noMemoryReason != null) {
             done.accept(new ImportOutcome.Rejected(noMemoryReason));
             return;

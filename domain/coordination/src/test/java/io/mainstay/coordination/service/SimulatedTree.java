@@ -73,7 +73,7 @@ final class SimulatedTree {
                             new PeerRpc(links.link(host)),
                             1,
                             new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
-                            new TreeMemoryLimit(MemoryTree.ofJvm(0).store(StoreKind.ZNODES)),
+                            MemoryTree.ofJvm(0).store(StoreKind.ZNODES),
                             NamespaceQuota.Lookup.NONE);
             host.every(CoordinationService.TICK.toNanos(), service::tick);
         }

@@ -39,7 +39,7 @@ public interface KeyspaceService {
 
     /// Sets the memory limit of all namespaces together. The reply is `OK` or an error.
     ///
-    /// @param bytes 0 for a quarter of the smallest heap in the cluster
+    /// @param bytes 0 for the memory that the other stores leave
     CompletableFuture<Reply> setMemoryLimit(long bytes);
 
     CompletableFuture<Reply> setEvictionPolicy(

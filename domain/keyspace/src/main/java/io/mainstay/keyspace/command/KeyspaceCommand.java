@@ -127,6 +127,12 @@ public sealed interface KeyspaceCommand {
     @Tag(4)
     record SetLimit(boolean isAutomatic, long bytes) implements KeyspaceCommand {}
 
+    /// Ends the automatic limit, unless the operator has set one. The limit that comes with each
+    /// command remains.
+    @Tag(28)
+    @Since(FormatLevel.V0_5)
+    record UseSharedLimit() implements KeyspaceCommand {}
+
     @Tag(5)
     record SetPolicy(String namespace, int database, EvictionPolicy policy)
             implements OnNamespace {}

@@ -13,15 +13,18 @@ import io.mainstay.platform.Clock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The parts of a node that place and move keys.
 ///
+/// @param sharedLimitBytes the memory that the other stores leave for keys
 /// @param loop runs the [ShardController] and the [SlotMover]s, one task at a time
 public record PlacementParts(
         ReplicatedService<KeyspaceMachine, CommandOutcome> keys,
         KeyDirectory directory,
         KeyGroups groups,
         UsageTracker usage,
+        LongSupplier sharedLimitBytes,
         Clock clock,
         Executor loop) {
 

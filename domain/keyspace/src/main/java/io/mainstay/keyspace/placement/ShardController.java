@@ -185,7 +185,8 @@ final class ShardController {
                 (source.bytes() - source.evictableBytes())
                         * move.slots().size()
                         / source.slots().size();
-        if (!usage.hasRoom(move.source(), move.target(), bytes, home.view().memory().maxBytes())) {
+        long limit = Math.min(node.sharedLimitBytes().getAsLong(), home.view().memory().maxBytes());
+        if (!usage.hasRoom(move.source(), move.target(), bytes, limit)) {
             if (!placement.problem().equals(NO_ROOM) && !ShardPlanner.isPlaced(placement, pool)) {
                 update(placement, placement.settled(NO_ROOM));
             }

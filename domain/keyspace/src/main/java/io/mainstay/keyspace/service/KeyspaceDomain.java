@@ -236,6 +236,12 @@ public final class KeyspaceDomain implements Domain {
         }
 
         @Override
+        public long maxLimitBytes() {
+            MemoryTree memory = platform().memory();
+            return Math.max(memory.maxShareBytes(), memory.smallestHeapBytes() / 3);
+        }
+
+        @Override
         public long quotaBytes(String namespace) {
             return quota.limit(namespace);
         }

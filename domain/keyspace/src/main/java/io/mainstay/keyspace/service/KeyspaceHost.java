@@ -26,6 +26,9 @@ interface KeyspaceHost {
     /// Returns the memory that the other stores leave for keys.
     long sharedLimitBytes();
 
+    /// Returns the highest limit that an operator may set.
+    long maxLimitBytes();
+
     long quotaBytes(String namespace);
 
     /// Returns a random number that clients cannot predict.

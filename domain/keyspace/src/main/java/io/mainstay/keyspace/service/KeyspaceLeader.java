@@ -2,6 +2,7 @@ package io.mainstay.keyspace.service;
 
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -139,6 +140,11 @@ final class KeyspaceLeader {
         }
         if (view.memory().configuredBytes() != model.memory().configuredBytes()) {
             return new KeyspaceCommand.SetLimit(false, model.memory().configuredBytes());
+        }
+        if (node.isHome()
+                && view.memory().configuredBytes() == 0
+                && host.features().isEnabled(Feature.FULL_HEAP)) {
+            return new KeyspaceCommand.UseSharedLimit();
         }
         return node.exceedsShare() ? new KeyspaceCommand.Evict(node.limitBytes()) : null;
     }

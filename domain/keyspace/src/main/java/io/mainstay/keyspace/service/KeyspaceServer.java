@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.api.CommandSpec;
@@ -66,6 +67,7 @@ final class KeyspaceServer implements KeyspaceService {
                                 directory,
                                 groups,
                                 usage,
+                                host::sharedLimitBytes,
                                 host.platform().clock(),
                                 host.newLoop("keys-mover")));
         home = hosted.home;
@@ -166,7 +168,7 @@ final class KeyspaceServer implements KeyspaceService {
         return new KeyspaceStats(
                 usedBytes,
                 maxBytes(),
-                home.view().memory().configuredBytes() == 0,
+                !home.view().memory().isSetByOperator(),
                 all.databases(),
                 counters.expiredKeys.sum(),
                 counters.evictedKeys.sum(),
@@ -220,12 +222,18 @@ final class KeyspaceServer implements KeyspaceService {
     public CompletableFuture<Reply> setMemoryLimit(long bytes) {
         return home.whenCurrent(
                 () -> {
-                    long max = home.view().memory().smallestHeapBytes() / 3;
+                    long max = host.maxLimitBytes();
+                    long unset =
+                            host.features().isEnabled(Feature.FULL_HEAP)
+                                    ? MemorySettings.SHARED
+                                    : 0;
                     return bytes < 0 || bytes > max
                             ? error(
-                                    "invalid memory limit %d (allowed: 0 to %d bytes, a third of the smallest heap)"
+                                    "invalid memory limit %d (allowed: 0 to %d bytes, the most that fits the smallest heap)"
                                             .formatted(bytes, max))
-                            : home.write(new KeyspaceCommand.SetLimit(false, bytes), true);
+                            : home.write(
+                                    new KeyspaceCommand.SetLimit(false, bytes == 0 ? unset : bytes),
+                                    true);
                 });
     }
 

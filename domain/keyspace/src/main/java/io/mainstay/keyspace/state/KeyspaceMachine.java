@@ -175,6 +175,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             case Expire(int maxKeys) -> expire(maxKeys);
             case SetLimit(boolean isAutomatic, long bytes) ->
                     memory = memory.withLimit(isAutomatic, bytes);
+            case KeyspaceCommand.UseSharedLimit _ -> memory = memory.withSharedLimit();
             case Verification verification ->
                     effects.add(offset, timeMs, verification, frozenState());
         }

@@ -13,12 +13,15 @@ import java.util.function.IntFunction;
 /// The memory limit and the eviction policies. They change results, so they come from the log and
 /// never from a node's configuration. Immutable.
 ///
-/// @param configuredBytes the operator's limit, or 0
+/// @param configuredBytes the operator's limit, [#SHARED], or 0 for the automatic limit
 /// @param policies without the databases that evict nothing
 public record MemorySettings(
         long automaticBytes, long configuredBytes, SortedMap<DatabaseId, EvictionPolicy> policies) {
-    /// A replica holds two states while it writes or installs a snapshot.
+    /// The log stores the smallest heap as the automatic limit, which holds until the cluster is finalized.
     public static final int HEAP_PER_AUTOMATIC_LIMIT = 4;
+
+    /// Keys are limited only by the memory that all stores share.
+    public static final long SHARED = Long.MAX_VALUE;
 
     static final MemorySettings INITIAL =
             new MemorySettings(Long.MAX_VALUE, 0, Collections.emptySortedMap());
@@ -30,6 +33,14 @@ public record MemorySettings(
 
     public long maxBytes() {
         return configuredBytes > 0 ? configuredBytes : automaticBytes;
+    }
+
+    public boolean isSetByOperator() {
+        return configuredBytes != 0 && configuredBytes != SHARED;
+    }
+
+    MemorySettings withSharedLimit() {
+        return isSetByOperator() ? this : withLimit(false, SHARED);
     }
 
     public EvictionPolicy policyOf(DatabaseId database) {

@@ -51,6 +51,11 @@ class SimulatedKeyspaceHost implements KeyspaceHost, KeyGroups {
     }
 
     @Override
+    public long maxLimitBytes() {
+        return heapBytes() / 3;
+    }
+
+    @Override
     public long sharedLimitBytes() {
         return Long.MAX_VALUE;
     }

@@ -51,7 +51,7 @@ public final class KvDomain implements Domain {
                     "bytes",
                     0,
                     1L << 40,
-                    "Max size of all etcd and Consul keys and leases, counted as their content plus 128 bytes per key. Above it, writes that add data are rejected. 0 means a quarter of the smallest heap. Other stored state can lower it; see memory.state-bytes.");
+                    "Max size of all etcd and Consul keys and leases, counted as their content plus 128 bytes per key. Above it, writes that add data are rejected. 0 means no limit of its own. All stored state shares memory.state-bytes.");
     private static final Setting HISTORY_BYTES =
             Setting.number(
                     "kv.history-bytes",

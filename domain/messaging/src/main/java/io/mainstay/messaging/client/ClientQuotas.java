@@ -1,6 +1,6 @@
 package io.mainstay.messaging.client;
 
-import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.JvmMemory;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
@@ -33,7 +33,7 @@ public final class ClientQuotas {
 
     private static final long MIN_OUTPUT_BYTES = 16 << 10;
 
-    private static final long NODE_MAX_OUTPUT_BYTES = HeapLimit.DELIVERY_WINDOWS.value();
+    private static final long NODE_MAX_OUTPUT_BYTES = JvmMemory.current().directBytes() / 8;
 
     private final MemoryTree memory;
     private final MemoryPool pendingPublishes;

@@ -2004,7 +2004,7 @@ paths:
               type: object
               required: [maxBytes]
               properties:
-                maxBytes: { type: integer, minimum: 0, description: 0 for a quarter of the smallest heap in the cluster. }
+                maxBytes: { type: integer, minimum: 0, description: 0 for the memory that other stored state leaves. }
       responses:
         "200":
           description: The limit is set.
@@ -5348,11 +5348,12 @@ components:
     Memory:
       description: The memory use of a node.
       type: object
-      required: [neededBytes, heapUsedBytes, heapMaxBytes, state, stores, buffers, direct, pools]
+      required: [neededBytes, heapUsedBytes, heapMaxBytes, roomBytes, state, stores, buffers, direct, pools]
       properties:
         neededBytes: { type: integer, description: "The memory in use, excluding garbage." }
         heapUsedBytes: { type: integer }
         heapMaxBytes: { type: integer }
+        roomBytes: { type: integer, description: "The size that any store can still add, unless its own max is lower." }
         state: { $ref: "#/components/schemas/MemoryUse" }
         stores:
           type: object

@@ -33,6 +33,7 @@ final class StubNodeStatus implements NodeStatus {
                         0,
                         0,
                         0,
+                        0,
                         new MemoryUseJson(0, 0),
                         Map.of(),
                         new MemoryUseJson(0, 0),

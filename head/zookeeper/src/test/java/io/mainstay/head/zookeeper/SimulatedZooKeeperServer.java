@@ -7,7 +7,6 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.service.CoordinationService;
-import io.mainstay.coordination.service.TreeMemoryLimit;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.head.base.Authenticator;
@@ -50,7 +49,7 @@ final class SimulatedZooKeeperServer {
                         new PeerRpc(link),
                         1,
                         new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
-                        new TreeMemoryLimit(MemoryTree.ofJvm(0).store(StoreKind.ZNODES)),
+                        MemoryTree.ofJvm(0).store(StoreKind.ZNODES),
                         NamespaceQuota.Lookup.NONE);
         host.every(TICK, service::tick);
         Coordination coordination = withoutIterationBatching(service);

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -37,6 +38,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /// Applies a raft group's entries that are committed *and* synced locally, publishes the views, and
 /// completes the proposals. Confined to the apply thread.
@@ -65,6 +67,7 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
     private final SnapshotScheduler snapshotScheduler;
     private final LargeCommandReader largeCommandReader;
     private final GroupClockSynchronizer time;
+    private final CompletableFuture<String> restartRequested;
     private long nextOffset;
     private int lastEpoch;
 
@@ -97,8 +100,9 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
             RaftGroupsConfig config,
             SnapshotListener snapshotListener,
             Threads threads,
-            Runnable wake) {
+            CompletableFuture<String> restartRequested) {
         this.group = group;
+        this.restartRequested = restartRequested;
         this.time = new GroupClockSynchronizer(group);
         this.log = log;
         this.machines = machines;
@@ -117,7 +121,7 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
                         config,
                         snapshotListener,
                         threads,
-                        wake,
+                        group::wakeApplier,
                         group.memory());
     }
 
@@ -140,7 +144,7 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
         applyingOffset = -1;
         snapshots.installFiles(id, machines.filesDirectories());
         snapshotScheduler.onRestoring();
-        SnapshotStore.State state = snapshots.readState(id, machines::restore);
+        SnapshotStore.State state = snapshots.readState(id, this::load);
         snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();
         aheadFrom = -1;
@@ -158,6 +162,10 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
         group.applied = nextOffset - 1;
     }
 
+    private void load(StoredInput snapshot) {
+        SnapshotLoadPolicy.load(group, machines, snapshot);
+    }
+
     /// Loads a leader's snapshot that the disk has no room for, unless the state is newer.
     private void restore(RemoteState remote) throws IOException {
         if (remote.id.offset() <= nextOffset) {
@@ -165,7 +173,7 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
         }
         applyingOffset = -1;
         snapshotScheduler.onRestoring();
-        SnapshotStore.State state = SnapshotStore.readState(remote.content(), machines::restore);
+        SnapshotStore.State state = SnapshotStore.readState(remote.content(), this::load);
         snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();
         aheadFrom = aheadFrom < 0 ? nextOffset : aheadFrom;
@@ -217,7 +225,15 @@ public final class GroupApplier implements SealingSource, SnapshotSource {
         // After those reads, so that no listener takes the next leader's state for its own.
         group.leadership.notifyPendingLoss();
         if (isLogReset) {
-            restore();
+            try {
+                restore();
+            } catch (HeapExhaustedException e) {
+                // The snapshot is on the disk, so the next start loads it.
+                group.fencePermanently("catching up", e);
+                stop();
+                restartRequested.complete(group.name);
+                return false;
+            }
         }
         if (state != null) {
             try {

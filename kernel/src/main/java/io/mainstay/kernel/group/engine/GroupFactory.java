@@ -101,7 +101,7 @@ record GroupFactory(
                 config,
                 listener,
                 platform.threads(),
-                group::wakeApplier);
+                wiring.restartRequested);
     }
 
     GroupEngine newEngine(LocalGroup group, GroupStorage storage) {

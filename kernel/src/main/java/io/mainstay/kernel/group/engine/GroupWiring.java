@@ -18,6 +18,7 @@ import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /// Supplies the peer link, the settings and the replaceable components of a node's raft groups.
@@ -34,6 +35,9 @@ public class GroupWiring {
 
     /// See [io.mainstay.kernel.host.RaftGroups#setReplicaHints].
     public volatile IntFunction<List<Integer>> replicaHints = _ -> List.of();
+
+    /// See [io.mainstay.kernel.host.RaftGroups#restartRequested].
+    public final CompletableFuture<String> restartRequested = new CompletableFuture<>();
 
     public GroupWiring(PeerLink link) {
         this(link, MemoryTree.ofJvm(0));

@@ -1,8 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,21 @@ public final class SnapshotLoadPolicy {
         } catch (IOException | RuntimeException | StackOverflowError e) {
             return e;
         }
+    }
+
+    /// Restores the state machines. Readers keep the published views meanwhile, so the heap holds both
+    /// states.
+    ///
+    /// @throws HeapExhaustedException before the heap runs out
+    static void load(LocalGroup group, StateMachineSet machines, StoredInput snapshot) {
+        boolean replacesState = group.publishedOffset >= 0;
+        machines.restore(
+                snapshot.checkedBy(
+                        () -> {
+                            if (replacesState && group.memory().isHeapExhausted()) {
+                                throw new HeapExhaustedException();
+                            }
+                        }));
     }
 
     /// Fences the group until the next start. Its engine must exist, so that the voters are known.

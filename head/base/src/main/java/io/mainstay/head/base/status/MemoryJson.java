@@ -5,6 +5,7 @@ import java.util.Map;
 /// The memory use of a node.
 ///
 /// @param neededBytes the memory in use, excluding garbage
+/// @param roomBytes the size that any store can still add, unless its own max is lower
 /// @param state all stores together
 /// @param stores each store, by name
 /// @param buffers all pools on the heap together
@@ -14,6 +15,7 @@ public record MemoryJson(
         long neededBytes,
         long heapUsedBytes,
         long heapMaxBytes,
+        long roomBytes,
         MemoryUseJson state,
         Map<String, MemoryUseJson> stores,
         MemoryUseJson buffers,

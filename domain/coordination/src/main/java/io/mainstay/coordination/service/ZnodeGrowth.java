@@ -1,9 +1,7 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeSize;
@@ -13,21 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Charges the growth of znode writes to the memory of all trees. Thread-safe.
-public final class TreeMemoryLimit {
+/// Estimates the heap that znode writes add.
+final class ZnodeGrowth {
 
-    /// Keeps the snapshot of a tree below 2 GiB. Larger trees have not been tested.
-    private static final long MAX_ONE_TREE_BYTES = 1_792L << 20;
-
-    private final StoreMemory memory;
-
-    public TreeMemoryLimit(StoreMemory memory) {
-        this.memory = memory;
-    }
+    private ZnodeGrowth() {}
 
     /// Returns the number of bytes by which the changes would grow the tree. Deletions are not
     /// subtracted.
-    static long growth(ZnodeTree tree, List<ZnodeChange> changes) {
+    static long of(ZnodeTree tree, List<ZnodeChange> changes) {
         long bytes = 0;
         for (ZnodeChange change : changes) {
             bytes +=
@@ -49,7 +40,7 @@ public final class TreeMemoryLimit {
         return bytes;
     }
 
-    static long growthOfImport(ZnodeTree tree, List<ImportedZnode> znodes) {
+    static long ofImport(ZnodeTree tree, List<ImportedZnode> znodes) {
         return znodes.stream()
                 .mapToLong(one -> growthOfPut(tree, one.path(), one.data(), one.acl()))
                 .sum();
@@ -73,20 +64,5 @@ public final class TreeMemoryLimit {
     private static long growthOfAcl(@Nullable Znode existing, List<Acl> acl) {
         long before = existing == null ? 0 : ZnodeSize.ofAcl(existing.acl().entries());
         return Math.max(0, ZnodeSize.ofAcl(acl) - before);
-    }
-
-    /// Reserves memory for a write until [#release] is called.
-    ///
-    /// @return an error message if a limit would be exceeded, or `null` on success
-    @Nullable String reserve(CoordinationMachine tree, long growth) {
-        long treeBytes = tree.heapBytes() + memory.reservedBytes() + growth;
-        return growth == 0 || treeBytes <= MAX_ONE_TREE_BYTES
-                ? memory.reserve(growth)
-                : "the tree would take %,d bytes, above the max of one tree (%,d): delete znodes"
-                        .formatted(treeBytes, MAX_ONE_TREE_BYTES);
-    }
-
-    void release(long growth) {
-        memory.release(growth);
     }
 }
