@@ -30,6 +30,9 @@ import java.util.regex.Pattern;
         mixinStandardHelpOptions = true)
 public final class SweepBench implements Callable<Integer> {
 
+    private static final int MAX_ATTEMPTS = 6;
+    private static final double MAX_JIT_SHARE = 0.1;
+
     /// @param theirMicros NaN without a peer
     private record Row(String name, double ourMicros, double theirMicros) {
         double ratio() {
@@ -121,6 +124,7 @@ public final class SweepBench implements Callable<Integer> {
             SweepCases theirs)
             throws Exception {
         for (boolean isWarmUp : List.of(true, false)) {
+            int attempts = isWarmUp ? 1 : MAX_ATTEMPTS;
             for (var each : ours.byName.entrySet()) {
                 if (!match.matcher(each.getKey()).find()) {
                     continue;
@@ -132,9 +136,9 @@ public final class SweepBench implements Callable<Integer> {
                     if (isWarmUp) {
                         requireSameResult(name, each.getValue().run(), other.run());
                     }
-                    theirMicros = cpuMicros(peer, other);
+                    theirMicros = cpuMicros(peer, other, attempts);
                 }
-                Row row = new Row(name, cpuMicros(node, each.getValue()), theirMicros);
+                Row row = new Row(name, cpuMicros(node, each.getValue(), attempts), theirMicros);
                 if (!isWarmUp) {
                     rows.add(row);
                     System.out.println(row);
@@ -151,18 +155,22 @@ public final class SweepBench implements Callable<Integer> {
         }
     }
 
-    private double cpuMicros(Server server, Operation operation) throws Exception {
-        double before = ProcessUsage.cpuSecondsWithoutJit(server.pid());
+    /// Repeats a measurement during which the JIT compiler was busy, since the code was not yet compiled.
+    private double cpuMicros(Server server, Operation operation, int attempts) throws Exception {
+        double cpuBefore = server.cpuSeconds();
+        double jitBefore = ProcessUsage.jitSeconds(server.pid());
         long end = System.nanoTime() + (long) (seconds * 1e9);
         long count = 0;
         do {
             operation.run();
             count++;
         } while (System.nanoTime() - end < 0);
-        // The clock of the process advances by 10 ms.
-        return Math.max(0.01, ProcessUsage.cpuSecondsWithoutJit(server.pid()) - before)
-                * 1e6
-                / count;
+        double jit = ProcessUsage.jitSeconds(server.pid()) - jitBefore;
+        if (attempts > 1 && jit > seconds * MAX_JIT_SHARE) {
+            return cpuMicros(server, operation, attempts - 1);
+        }
+        // The clock of a process advances by 10 ms.
+        return Math.max(0.01, server.cpuSeconds() - cpuBefore - jit) * 1e6 / count;
     }
 
     private void printSummary() {

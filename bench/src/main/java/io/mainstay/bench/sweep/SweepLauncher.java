@@ -12,6 +12,7 @@ import io.mainstay.bench.process.ServerJvm;
 import io.mainstay.bench.process.ServerProcess;
 import io.mainstay.bench.redis.ValkeyLauncher;
 import io.mainstay.bench.registry.EurekaPeerLauncher;
+import io.mainstay.bench.registry.ProcessUsage;
 import io.mainstay.testkit.ConsulProcess;
 import io.mainstay.testkit.EtcdServer;
 
@@ -33,6 +34,15 @@ final class SweepLauncher {
     record Server(String name, long pid, int port, Runnable stop) implements AutoCloseable {
         static Server of(String name, ListeningProcess process) {
             return new Server(name, process.process().pid(), process.port(), process::kill);
+        }
+
+        /// Includes child processes, since a script starts RabbitMQ.
+        double cpuSeconds() throws IOException {
+            double seconds = ProcessUsage.cpuSeconds(pid);
+            for (ProcessHandle child : ProcessHandle.of(pid).orElseThrow().descendants().toList()) {
+                seconds += ProcessUsage.cpuSeconds(child.pid());
+            }
+            return seconds;
         }
 
         @Override
