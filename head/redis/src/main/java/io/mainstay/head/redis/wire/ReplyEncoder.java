@@ -1,7 +1,5 @@
 package io.mainstay.head.redis.wire;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.Reply;
 import io.netty.buffer.ByteBuf;
@@ -18,12 +16,22 @@ public final class ReplyEncoder {
     static final short CRLF = '\r' << 8 | '\n';
 
     private static final int INITIAL_BYTES = 256;
-    private static final int CHUNK_BYTES = 32 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    /// The max size of a type, a number and a line break.
+    private static final int HEADER_BYTES = 24;
+
+    /// Collects the small parts of a reply, because each write to a [ByteBuf] costs several checks. It
+    /// is empty between two replies, so the connections of an event loop share it.
+    private static final ThreadLocal<byte[]> SCRATCH =
+            ThreadLocal.withInitial(() -> new byte[8 << 10]);
 
     private final ByteBufAllocator allocator;
     private final Consumer<ByteBuf> sink;
     private @Nullable ByteBuf chunk;
     private boolean isResp3;
+    private byte[] scratch = {};
+    private int length;
 
     /// @param sink takes ownership of each chunk
     public ReplyEncoder(ByteBufAllocator allocator, Consumer<ByteBuf> sink) {
@@ -40,6 +48,17 @@ public final class ReplyEncoder {
     }
 
     public void write(Reply reply) {
+        begin();
+        encode(reply);
+        drain();
+    }
+
+    private void begin() {
+        scratch = SCRATCH.get();
+        length = 0;
+    }
+
+    private void encode(Reply reply) {
         switch (reply) {
             case Reply.Bulk(byte[] bytes) -> blob('$', bytes);
             case Reply.Status(String text) -> line('+', text);
@@ -64,7 +83,9 @@ public final class ReplyEncoder {
 
     /// Writes an out-of-band message, which is an array in RESP2.
     public void push(Reply... items) {
+        begin();
         aggregate('>', items.length, Arrays.asList(items));
+        drain();
     }
 
     /// Passes the incomplete chunk to the sink.
@@ -79,7 +100,7 @@ public final class ReplyEncoder {
     private void aggregate(char resp3Type, int resp3Count, List<Reply> items) {
         number(isResp3 ? resp3Type : '*', isResp3 ? resp3Count : items.size());
         for (Reply item : items) {
-            write(item);
+            encode(item);
         }
     }
 
@@ -92,17 +113,28 @@ public final class ReplyEncoder {
     }
 
     private void number(char type, long value) {
-        line(type, Long.toString(value));
+        if (value < 0) {
+            line(type, Long.toString(value));
+            return;
+        }
+        reserve(HEADER_BYTES);
+        int digits = 1;
+        for (long rest = value; rest >= 10; rest /= 10) {
+            digits++;
+        }
+        scratch[length] = (byte) type;
+        long rest = value;
+        for (int at = length + digits; at > length; at--, rest /= 10) {
+            scratch[at] = (byte) ('0' + rest % 10);
+        }
+        length += 1 + digits;
+        endLine();
     }
 
     private void line(char type, String text) {
-        ByteBuf out = out().writeByte(type);
-        if (text.length() > CHUNK_BYTES) {
-            bytesAndCrlf(Bytes.latin1(text));
-        } else {
-            out.writeCharSequence(text, ISO_8859_1);
-            out.writeShort(CRLF);
-        }
+        reserve(1);
+        scratch[length++] = (byte) type;
+        bytesAndCrlf(Bytes.latin1(text));
     }
 
     private void blob(char type, byte[] bytes) {
@@ -111,23 +143,57 @@ public final class ReplyEncoder {
     }
 
     private void bytesAndCrlf(byte[] bytes) {
-        int at = 0;
-        while (at < bytes.length) {
-            ByteBuf out = out();
-            int length = Math.min(bytes.length - at, CHUNK_BYTES - out.writerIndex());
-            out.writeBytes(bytes, at, length);
-            at += length;
+        reserve(bytes.length + 2);
+        if (bytes.length + 2 <= scratch.length) {
+            System.arraycopy(bytes, 0, scratch, length, bytes.length);
+            length += bytes.length;
+        } else {
+            append(bytes);
         }
-        out().writeShort(CRLF);
+        endLine();
     }
 
-    private ByteBuf out() {
-        // Ends a chunk early enough that a short line does not double its capacity.
-        if (chunk != null && chunk.writerIndex() > CHUNK_BYTES - INITIAL_BYTES) {
+    private void endLine() {
+        scratch[length++] = '\r';
+        scratch[length++] = '\n';
+    }
+
+    private void reserve(int bytes) {
+        if (bytes > scratch.length - length) {
+            drain();
+        }
+    }
+
+    /// Copies before it calls the sink, which may write a reply of another connection.
+    private void drain() {
+        int count = length;
+        length = 0;
+        if (count > 0) {
+            out(count).writeBytes(scratch, 0, count);
+            flushIfFull();
+        }
+    }
+
+    private void append(byte[] bytes) {
+        for (int at = 0; at < bytes.length; ) {
+            ByteBuf out = out(bytes.length - at);
+            int count = Math.min(bytes.length - at, CHUNK_BYTES - out.writerIndex());
+            out.writeBytes(bytes, at, count);
+            at += count;
+            flushIfFull();
+        }
+    }
+
+    /// Ends a chunk while the scratch array still fits into it.
+    private void flushIfFull() {
+        if (chunk != null && chunk.writerIndex() > CHUNK_BYTES - scratch.length) {
             flush();
         }
+    }
+
+    private ByteBuf out(int expectedBytes) {
         if (chunk == null) {
-            chunk = allocator.ioBuffer(INITIAL_BYTES);
+            chunk = allocator.ioBuffer(Math.clamp(expectedBytes, INITIAL_BYTES, CHUNK_BYTES));
         }
         return chunk;
     }

@@ -9,7 +9,10 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 
 class ReplyEncoderTest {
     private static String encode(Reply reply, boolean isResp3) {
@@ -52,5 +55,20 @@ class ReplyEncoderTest {
 
         assertThat(encode(Reply.array(Reply.bulk(value), new Reply.Status(value)), false))
                 .isEqualTo("*2 $200000 " + value + " +" + value + " ");
+    }
+
+    @Test
+    void partsOfEverySizeAreEncodedInOrder() {
+        Random random = new Random(1);
+        List<Reply> items = new ArrayList<>();
+        StringBuilder expected = new StringBuilder();
+        for (int i = 0; i < 1_000; i++) {
+            String value = String.valueOf(i % 10).repeat(random.nextInt(1 << random.nextInt(17)));
+            long number = random.nextLong() >> random.nextInt(64);
+            Collections.addAll(items, Reply.bulk(value), Reply.of(number));
+            expected.append("$%d %s :%d ".formatted(value.length(), value, number));
+        }
+
+        assertThat(encode(new Reply.Array(items), false)).isEqualTo("*2000 " + expected);
     }
 }
