@@ -99,11 +99,17 @@ final class LuaInterpreter {
                                 a,
                                 instruction.takesOpenList() ? thread.openCount : 1);
                 case INIT_FIELD -> initField(lua, thread, a);
-                case ADD, SUBTRACT, MULTIPLY, DIVIDE, MODULO, POWER ->
+                case ADD, SUBTRACT, MULTIPLY, DIVIDE, MODULO, POWER -> {
+                    if (stack[last - 1] instanceof Double x && stack[last] instanceof Double y) {
+                        stack[last - 1] = LuaOperators.compute(budget, opcode, x, y);
+                        thread.top = last;
+                    } else {
                         replace(
                                 thread,
                                 2,
                                 LuaOperators.arithmetic(lua, opcode, stack[last - 1], stack[last]));
+                    }
+                }
                 case NEGATE ->
                         replace(
                                 thread,

@@ -126,6 +126,10 @@ public final class LuaOperators {
             }
             return lua.callForValue(handler, left, right);
         }
+        return compute(lua.budget(), opcode, x, y);
+    }
+
+    static double compute(LuaBudget budget, LuaOpcode opcode, double x, double y) {
         return switch (opcode) {
             case ADD -> x + y;
             case SUBTRACT -> x - y;
@@ -133,7 +137,7 @@ public final class LuaOperators {
             case DIVIDE -> x / y;
             case MODULO -> x - Math.floor(x / y) * y;
             case POWER -> {
-                lua.budget().step(8);
+                budget.step(8);
                 yield power(x, y);
             }
             default -> -x;

@@ -3,6 +3,7 @@ package io.mainstay.keyspace.view;
 import io.mainstay.common.collection.CountedTree;
 
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /// A string. One that is longer than [#CHUNK_BYTES] is stored in chunks, so that SETBIT and APPEND
 /// copy only one of them. All chunks but the last are full.
@@ -20,6 +21,9 @@ public final class StringValue implements Value {
 
     private final CountedTree<Blob> chunks;
     private final int size;
+
+    /// See [#cardinality]; negative until it is known. Threads race for it harmlessly.
+    private int cardinality = -1;
 
     private StringValue(byte[] flat, CountedTree<Blob> chunks, int size) {
         this.flat = flat;
@@ -51,6 +55,17 @@ public final class StringValue implements Value {
     @Override
     public long usedBytes() {
         return isChunked() ? 80 + chunks.usedBytes() : 20L + size;
+    }
+
+    /// Returns the estimate of the HyperLogLog in this string, and remembers one that fits an int.
+    public long cardinality(LongSupplier estimator) {
+        int known = cardinality;
+        if (known >= 0) {
+            return known;
+        }
+        long estimate = estimator.getAsLong();
+        cardinality = estimate == (int) estimate ? (int) estimate : -1;
+        return estimate;
     }
 
     public boolean isChunked() {

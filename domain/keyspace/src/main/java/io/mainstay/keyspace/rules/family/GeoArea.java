@@ -17,6 +17,12 @@ record GeoArea(GeoPoint center, double halfWidth, double halfHeight, boolean isC
     /// The scores from `min` up to, but excluding, `max`.
     record ScoreRange(long min, long max) {}
 
+    /// A test without trigonometry. Its margin is far above the rounding error of a distance.
+    boolean excludesLatitudeOf(GeoPoint point) {
+        double radians = Math.toRadians(Math.abs(point.latitude() - center.latitude()));
+        return GeoPoint.EARTH_RADIUS_METERS * radians > halfHeight * 1.001 + 1;
+    }
+
     boolean contains(GeoPoint point, double meters) {
         if (isCircle) {
             return meters <= halfWidth;

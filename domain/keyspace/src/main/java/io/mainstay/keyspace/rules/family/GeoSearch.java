@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -88,7 +89,8 @@ final class GeoSearch {
         hits = hits.subList(0, (int) Math.min(count, hits.size()));
         execution.budget().chargeWrites(hits.size());
         if (target == null) {
-            return Replies.array(hits, this::reply);
+            boolean hasDetails = hasDetails();
+            return Replies.array(hits, hit -> reply(hit, hasDetails));
         }
         execution.store(
                 target,
@@ -187,12 +189,15 @@ final class GeoSearch {
         for (GeoArea.ScoreRange cell : area.cells()) {
             execution.budget().chargeReads(2);
             int end = set.byRank().countWhile(member -> member.score() < (double) cell.max());
-            for (int rank = set.byRank().countWhile(member -> member.score() < (double) cell.min());
-                    rank < end && hits.size() < enough;
-                    rank++) {
+            int start = set.byRank().countWhile(member -> member.score() < (double) cell.min());
+            Iterator<ScoredMember> members = set.byRank().subList(start, end).iterator();
+            while (members.hasNext() && hits.size() < enough) {
                 execution.budget().chargeReads(2);
-                ScoredMember member = set.byRank().get(rank);
+                ScoredMember member = members.next();
                 GeoPoint point = GeoPoint.ofScore(member.score());
+                if (area.excludesLatitudeOf(point)) {
+                    continue;
+                }
                 double meters = center.metersTo(point);
                 if (area.contains(point, meters)) {
                     hits.add(new Hit(member, meters / unit));
@@ -202,7 +207,10 @@ final class GeoSearch {
         return hits;
     }
 
-    private Reply reply(Hit hit) {
+    private Reply reply(Hit hit, boolean hasDetails) {
+        if (!hasDetails) {
+            return Reply.bulk(hit.member.key());
+        }
         List<Reply> parts = new ArrayList<>(List.of(Reply.bulk(hit.member.key())));
         if (flags.contains("WITHDIST")) {
             parts.add(Reply.bulk(GeoPoint.fixed(hit.distance, 4)));
@@ -213,7 +221,7 @@ final class GeoSearch {
         if (flags.contains("WITHCOORD")) {
             parts.add(GeoPoint.ofScore(hit.member.score()).toReply(execution.isResp3()));
         }
-        return hasDetails() ? new Reply.Array(parts) : parts.getFirst();
+        return new Reply.Array(parts);
     }
 
     private static void requireSyntax(boolean isValid) {

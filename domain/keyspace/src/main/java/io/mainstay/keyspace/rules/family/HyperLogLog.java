@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /// The 16,384 registers of a HyperLogLog, stored as a string in Redis's format so that it can be
 /// copied in both directions.
@@ -54,14 +55,61 @@ final class HyperLogLog {
         return denseRank(dense.read(HEADER_BYTES + bit / 8, 2), bit % 8) >= rankOf(hash);
     }
 
+    /// Adds elements to a dense value without decoding it. The result and the charges are those of
+    /// [#merge], [#add] and [#encode].
+    static StringValue addToDense(StringValue dense, List<byte[]> elements, Budget budget) {
+        chargePass(dense, budget);
+        chargePass(dense, budget);
+        byte[] bytes = dense.bytes();
+        System.arraycopy(SPARSE_HEADER, 0, bytes, 0, HEADER_BYTES);
+        bytes[ENCODING_AT] = 0;
+        for (byte[] element : elements) {
+            long hash = hash(element);
+            int at = HEADER_BYTES + indexOf(hash) / 4 * 3;
+            int shift = indexOf(hash) % 4 * 6;
+            int bits = fourRanks(bytes, at);
+            bits += Math.max(0, rankOf(hash) - ((bits >> shift) & 63)) << shift;
+            bytes[at] = (byte) bits;
+            bytes[at + 1] = (byte) (bits >> 8);
+            bytes[at + 2] = (byte) (bits >> 16);
+        }
+        return StringValue.of(bytes);
+    }
+
+    /// Returns the estimate of one value. A dense value remembers it; the charges are still those of [#merge].
+    static long estimateOf(StringValue stored, Budget budget) {
+        chargePass(stored, budget);
+        return stored.cardinality(
+                () -> {
+                    HyperLogLog sketch = new HyperLogLog();
+                    sketch.merge(stored);
+                    return sketch.estimate();
+                });
+    }
+
+    /// Validates the header, and charges for decoding or encoding the value.
+    private static void chargePass(StringValue stored, Budget budget) {
+        isDense(stored);
+        budget.chargeScan(REGISTERS);
+        budget.charge(stored.size() / 4);
+    }
+
+    /// Three bytes hold four registers.
+    private static int fourRanks(byte[] bytes, int at) {
+        return (bytes[at] & 0xff) | ((bytes[at + 1] & 0xff) << 8) | ((bytes[at + 2] & 0xff) << 16);
+    }
+
     private static int denseRank(byte[] bytes, int bit) {
         return (((bytes[bit / 8] & 0xff) | (bytes[bit / 8 + 1] << 8)) >> (bit % 8)) & 63;
     }
 
     void merge(StringValue stored, Budget budget) {
+        chargePass(stored, budget);
+        merge(stored);
+    }
+
+    private void merge(StringValue stored) {
         boolean isStoredDense = isDense(stored);
-        budget.chargeScan(REGISTERS);
-        budget.charge(stored.size() / 4);
         isDense |= isStoredDense;
         // The extra zero completes the last pair of bytes.
         byte[] bytes = stored.read(HEADER_BYTES, stored.size() - HEADER_BYTES + 1);
@@ -88,13 +136,9 @@ final class HyperLogLog {
         }
     }
 
-    /// Three bytes hold four registers.
     private void mergeDense(byte[] bytes) {
         for (int i = 0, at = 0; i < REGISTERS; i += 4, at += 3) {
-            int bits =
-                    (bytes[at] & 0xff)
-                            | ((bytes[at + 1] & 0xff) << 8)
-                            | ((bytes[at + 2] & 0xff) << 16);
+            int bits = fourRanks(bytes, at);
             for (int k = 0; k < 4; k++) {
                 ranks[i + k] = (byte) Math.max(ranks[i + k], (bits >> (6 * k)) & 63);
             }
@@ -158,8 +202,17 @@ final class HyperLogLog {
     /// The estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches".
     long estimate() {
         int[] histogram = new int[64];
-        for (byte rank : ranks) {
-            histogram[rank]++;
+        // Most registers of a small set are empty, and an increment must wait for the previous one
+        // of its counter.
+        ByteBuffer words = ByteBuffer.wrap(ranks);
+        for (int at = 0; at < REGISTERS; at += Long.BYTES) {
+            if (words.getLong(at) == 0) {
+                histogram[0] += Long.BYTES;
+            } else {
+                for (int i = at; i < at + Long.BYTES; i++) {
+                    histogram[ranks[i]]++;
+                }
+            }
         }
         double sum = REGISTERS * tau(1 - (double) histogram[RANK_BITS + 1] / REGISTERS);
         for (int rank = RANK_BITS; rank >= 1; rank--) {
