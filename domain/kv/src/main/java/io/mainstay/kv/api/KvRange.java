@@ -38,6 +38,10 @@ public record KvRange(byte[] start, byte @Nullable [] end) {
         return Arrays.compareUnsigned(key, start) >= 0 && endsAfter(key);
     }
 
+    boolean isOneKey() {
+        return Arrays.equals(end, of(start).end);
+    }
+
     public boolean isEmpty() {
         return !endsAfter(start);
     }

@@ -70,6 +70,11 @@ public record KvView(
             return range(range);
         }
         Check.that(atRevision >= compactRevision(), "revision %d is compacted", atRevision);
+        if (range.isOneKey()
+                && get(range.start()) instanceof KvEntry entry
+                && entry.modRevision() <= atRevision) {
+            return List.of(entry);
+        }
         Set<byte[]> undone = new TreeSet<>(Arrays::compareUnsigned);
         CountedTree<KvEntry> past = entries;
         for (KvEvent event : eventsFrom(atRevision + 1)) {
