@@ -188,9 +188,28 @@ public final class TopologyService implements Topology {
                     instanceof Rejected<TopologyUpdate> unsupported) {
                 return CompletableFuture.completedFuture(unsupported);
             }
-            if (placer instanceof QueuePlacer current && QueueRules.isDurable(queue)) {
-                return place(current, queue);
-            }
+        }
+        if (RepeatedDeclaration.outcomeOf(change, view()) == null) {
+            return proposeChange(change);
+        }
+        return awaitCurrent()
+                .thenCompose(
+                        isCurrent -> {
+                            var outcome =
+                                    isCurrent
+                                            ? RepeatedDeclaration.outcomeOf(change, view())
+                                            : null;
+                            return outcome == null
+                                    ? proposeChange(change)
+                                    : CompletableFuture.completedFuture(outcome);
+                        });
+    }
+
+    private CompletableFuture<Result<TopologyUpdate>> proposeChange(TopologyChange change) {
+        if (change instanceof DeclareQueue queue
+                && placer instanceof QueuePlacer current
+                && QueueRules.isDurable(queue)) {
+            return place(current, queue);
         }
         return propose(new ApplyChange(node, change), freesSpace(change));
     }
@@ -215,11 +234,19 @@ public final class TopologyService implements Topology {
 
     @Override
     public CompletableFuture<Void> awaitLatest() {
-        CompletableFuture<Void> readable = new CompletableFuture<>();
-        meta.awaitReadable(
-                () -> whenVisible(() -> readable.complete(null)),
-                unknown -> readable.complete(null));
-        return readable;
+        return awaitCurrent().thenAccept(_ -> {});
+    }
+
+    /// Completes with whether the view has every change that was committed before the call.
+    private CompletableFuture<Boolean> awaitCurrent() {
+        CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
+        Runnable onReadable = () -> whenVisible(() -> isCurrent.complete(true));
+        if (meta.isReadableNow()) {
+            onReadable.run();
+        } else {
+            meta.awaitReadable(onReadable, _ -> isCurrent.complete(false));
+        }
+        return isCurrent;
     }
 
     @Override

@@ -106,6 +106,22 @@ class TopologyServiceTest {
     }
 
     @Test
+    void onlyWhatTheBrokerMayDeleteIsRedeclaredThroughTheLog() throws Exception {
+        DeclareQueue autoDeleted =
+                new DeclareQueue(VHOST, "brief", true, true, "", FieldTable.EMPTY);
+        QueueView queue = ((Result.Applied<TopologyUpdate>) change(declare("q"))).value().queue();
+        change(autoDeleted);
+        long applied = groups.meta().status().appliedOffset();
+
+        assertThat(change(declare("q")))
+                .isEqualTo(new Result.Applied<>(new TopologyUpdate(queue, false)));
+        assertThat(groups.meta().status().appliedOffset()).isEqualTo(applied);
+
+        change(autoDeleted);
+        assertThat(groups.meta().status().appliedOffset()).isGreaterThan(applied);
+    }
+
+    @Test
     void exclusiveQueuesAreDeletedWithTheirConnection() throws Exception {
         topology.change(exclusive("a", "c1"));
         topology.change(exclusive("b", "c1"));
