@@ -2,7 +2,7 @@ package io.mainstay.bench.amqp;
 
 import org.apache.activemq.broker.BrokerService;
 
-/// Runs an ActiveMQ broker with KahaDB's default settings. Arguments: the data directory and the port.
+/// Runs an ActiveMQ broker with KahaDB's default settings. Arguments: the data directory and the connector's URI.
 public final class ActiveMqLauncher {
     private ActiveMqLauncher() {}
 
@@ -10,7 +10,7 @@ public final class ActiveMqLauncher {
         BrokerService broker = new BrokerService();
         broker.setDataDirectory(args[0]);
         broker.setUseJmx(false);
-        broker.addConnector("tcp://127.0.0.1:" + args[1]);
+        broker.addConnector(args[1]);
         broker.start();
         broker.waitUntilStopped();
     }

@@ -119,7 +119,7 @@ public final class ProtocolBench implements Callable<Integer> {
                 List.of(
                         ActiveMqLauncher.class.getName(),
                         directory.resolve("activemq").toString(),
-                        Integer.toString(port)));
+                        "tcp://127.0.0.1:" + port));
         add(
                 "ActiveMQ",
                 Protocol.OPENWIRE,

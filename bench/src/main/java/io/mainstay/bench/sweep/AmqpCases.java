@@ -103,6 +103,7 @@ final class AmqpCases {
         for (int i = 0; i < 1_500; i++) {
             consume("q" + i, Map.of());
             publisher.queueBind("q" + i, "amq.topic", "orders.%d.*".formatted(i));
+            publisher.queueBind("q" + i, "amq.direct", "all");
             if (i < 100) {
                 publisher.queueBind("q" + i, "amq.fanout", "");
                 publisher.queueBind("q" + i, "amq.headers", "", Map.of("tenant", i));
@@ -116,6 +117,14 @@ final class AmqpCases {
                 i -> "orders.%d.new".formatted(i),
                 1_500,
                 1_500,
+                PERSISTENT_BASIC,
+                SMALL);
+        addFlow(
+                "10 messages to 1,500 queues",
+                "amq.direct",
+                _ -> "all",
+                10,
+                15_000,
                 PERSISTENT_BASIC,
                 SMALL);
         addFlow("100 messages by headers", "amq.headers", _ -> "", 100, 100, tenant, SMALL);

@@ -1,6 +1,7 @@
 package io.mainstay.bench.sweep;
 
 import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -11,6 +12,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,13 +20,20 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
 
-/// JMS over OpenWire. A message counts from its send to its receipt.
+/// JMS over OpenWire or AMQP 1.0. A message counts from its send to its receipt.
 final class JmsCases {
 
     private JmsCases() {}
 
-    static void addTo(SweepCases cases) throws JMSException {
-        var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + cases.port);
+    static void addOpenWire(SweepCases cases) throws JMSException {
+        addTo(cases, new ActiveMQConnectionFactory("tcp://127.0.0.1:" + cases.port));
+    }
+
+    static void addAmqp10(SweepCases cases) throws JMSException {
+        addTo(cases, new JmsConnectionFactory("amqp://127.0.0.1:" + cases.port));
+    }
+
+    private static void addTo(SweepCases cases, ConnectionFactory factory) throws JMSException {
         Connection connection = cases.own(factory.createConnection());
         connection.start();
         Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -88,7 +88,7 @@ public final class SweepBench implements Callable<Integer> {
                                                 .forEach(ProcessHandle::destroyForcibly)));
         Path directory = Files.createTempDirectory("mainstay-bench");
         for (SweepSuite suite : suites) {
-            Path home = Files.createDirectory(directory.resolve(suite.listener));
+            Path home = Files.createDirectory(directory.resolve(suite.name()));
             try (Server node = launcher.startNode(suite, home);
                     Server peer = launcher.startPeer(suite, home);
                     SweepCases ours = new SweepCases(node.port());

@@ -117,8 +117,9 @@ final class SweepLauncher {
                             ValkeyLauncher.startReplicated(valkey, directory, 1, true).getFirst());
             case AMQP ->
                     Server.of("RabbitMQ", RabbitMqProcess.startCluster(1, directory).getFirst());
-            case JMS ->
-                    startJava("ActiveMQ", port, directory, ActiveMqLauncher.class, data, "" + port);
+            case JMS -> startActiveMq("tcp", port, directory);
+            case AMQP10 -> startActiveMq("amqp", port, directory);
+            case STOMP -> startActiveMq("stomp", port, directory);
             case MQTT -> startMosquitto(port, directory);
             case KAFKA ->
                     Server.of(
@@ -149,6 +150,17 @@ final class SweepLauncher {
                                     .getFirst());
             case ADMIN -> null;
         };
+    }
+
+    private Server startActiveMq(String scheme, int port, Path directory)
+            throws IOException, InterruptedException {
+        return startJava(
+                "ActiveMQ",
+                port,
+                directory,
+                ActiveMqLauncher.class,
+                directory.resolve("peer").toString(),
+                scheme + "://127.0.0.1:" + port);
     }
 
     private Server startJava(

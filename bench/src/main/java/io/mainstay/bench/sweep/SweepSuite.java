@@ -4,7 +4,9 @@ package io.mainstay.bench.sweep;
 enum SweepSuite {
     REDIS("redis", RedisCases::addTo),
     AMQP("amqp", AmqpCases::addTo),
-    JMS("openwire", JmsCases::addTo),
+    JMS("openwire", JmsCases::addOpenWire),
+    AMQP10("amqp", JmsCases::addAmqp10),
+    STOMP("stomp", StompCases::addTo),
     MQTT("mqtt", MqttCases::addTo),
     KAFKA("kafka", KafkaCases::addTo),
     ZOOKEEPER("zookeeper", ZooKeeperCases::addTo),
