@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -67,8 +68,20 @@ class RocketMqCommandsTest {
                 .toList();
     }
 
+    /// A client sends each trace once. The first one also creates the trace topic, which on a busy
+    /// machine can take longer than the send waits.
+    private static void awaitTraceTopic() {
+        List<String> ids = new ArrayList<>();
+        eventually(
+                () -> {
+                    ids.add(apps.producer().send(order("probes", "probe")).getMsgId());
+                    assertThat(ids).anyMatch(id -> run("trace probes " + id).contains(" sent"));
+                });
+    }
+
     @Test
     void deadLettersReturnOnlyToTheirGroup() throws Exception {
+        awaitTraceTopic();
         apps.failing.putAll(Map.of("dead-1", -1, "dead-2", -1, "later", 18));
         String id = apps.producer().send(order("orders", "dead-1")).getMsgId();
         apps.producer().send(order("orders", "dead-2"));
