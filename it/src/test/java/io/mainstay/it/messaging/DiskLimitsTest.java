@@ -13,6 +13,7 @@ import io.mainstay.it.InProcessCli;
 import io.mainstay.it.messaging.ProtocolClient.Content;
 import io.mainstay.it.messaging.ProtocolClient.Protocol;
 import io.mainstay.it.rocketmq.RemotingWireClient;
+import io.mainstay.it.rocketmq.RocketMqClientVersion;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
@@ -28,6 +29,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,6 +230,20 @@ class DiskLimitsTest {
         for (String properties : List.of("", "DELAY:1")) {
             assertThat(rocketMq.send(LOGS.topic(), properties, "rejected").getRemark())
                     .contains(key);
+        }
+        RocketMqClientVersion.configureClients();
+        DefaultMQProducer producer = new DefaultMQProducer("shop");
+        producer.setNamesrvAddr(node.rocketMqAddress());
+        producer.start();
+        try {
+            assertThatThrownBy(() -> producer.send(new Message(LOGS.topic(), new byte[1])))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            MQBrokerException.class,
+                            error -> assertThat(error.getResponseCode()).isEqualTo(14))
+                    .hasMessageContaining(key);
+        } finally {
+            producer.shutdown();
         }
     }
 
