@@ -196,4 +196,16 @@ class LauncherTest {
                                 List.of("start")))
                 .doesNotContain("-Xmx");
     }
+
+    @Test
+    void commandsThatLoadTheStoredStateGetTheMemoryOfANode(@TempDir Path program) throws Exception {
+        for (String line : List.of("restore FILE", "cluster recover", "user init")) {
+            List<String> command = List.of(line.split(" "));
+
+            assertThat(launchedCommand(program, Map.of("MAINSTAY_MEMORY", "2g"), command))
+                    .contains("-Xmx1447m", "-XX:+UseG1GC")
+                    .doesNotContain("Serial");
+            assertThat(launchedCommand(program, Map.of(), command)).contains("MaxRAMPercentage=75");
+        }
+    }
 }
