@@ -2,6 +2,7 @@ package io.mainstay.it.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -236,8 +237,20 @@ class DiskLimitsTest {
         producer.setNamesrvAddr(node.rocketMqAddress());
         producer.start();
         try {
-            assertThatThrownBy(() -> producer.send(new Message(LOGS.topic(), new byte[1])))
-                    .cause()
+            // If the broker retried, every send would end with the client's timeout.
+            Throwable cause =
+                    Conditions.awaitValue(
+                            "the broker's error",
+                            TIMEOUT,
+                            () ->
+                                    catchThrowable(
+                                                    () ->
+                                                            producer.send(
+                                                                    new Message(
+                                                                            LOGS.topic(),
+                                                                            new byte[1])))
+                                            .getCause());
+            assertThat(cause)
                     .isInstanceOfSatisfying(
                             MQBrokerException.class,
                             error -> assertThat(error.getResponseCode()).isEqualTo(14))

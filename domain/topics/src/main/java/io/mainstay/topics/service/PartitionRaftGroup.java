@@ -305,9 +305,11 @@ final class PartitionRaftGroup implements AutoCloseable {
         @Override
         public Result<AppendedBatch> rejected(ProposalOutcome.Rejected rejected) {
             return new Rejected<>(
-                    rejected.reason() == ProposalOutcome.Reason.NOT_LEADER
-                            ? AppendError.NOT_LEADER
-                            : AppendError.BUSY,
+                    switch (rejected.reason()) {
+                        case NOT_LEADER -> AppendError.NOT_LEADER;
+                        case DISK_FULL -> rejected.reason();
+                        default -> AppendError.BUSY;
+                    },
                     rejected.message());
         }
 
