@@ -6,7 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Computes rates from counter values between consecutive queries. Nothing is sampled in the
-/// background, so the first query returns 0. Not thread-safe.
+/// background, so the first query returns 0. Thread-safe, because long lists are encoded off the
+/// event loop.
 public final class CounterRateTracker {
 
     private static final long MIN_SAMPLE_INTERVAL_NANOS = 1_000_000_000L;
@@ -26,7 +27,7 @@ public final class CounterRateTracker {
 
     /// Returns the change per second since the last sample, rounded to three decimals. Samples are
     /// at least a second apart.
-    public double rate(String name, long value) {
+    public synchronized double rate(String name, long value) {
         long now = clock.nanoTime();
         Sample last = samples.get(name);
         if (last != null && now - last.nanos() < MIN_SAMPLE_INTERVAL_NANOS) {
