@@ -39,6 +39,9 @@ public final class OutboundPolicy {
     private final IntPredicate isOwnPort;
     private final LocalAddresses local;
 
+    /// Why every target is forbidden; null if the rules decide.
+    private final @Nullable String denial;
+
     OutboundPolicy(
             List<String> allowList,
             boolean loopbackOnly,
@@ -48,6 +51,20 @@ public final class OutboundPolicy {
         this.loopbackOnly = loopbackOnly;
         this.isOwnPort = isOwnPort;
         this.local = local;
+        this.denial = null;
+    }
+
+    private OutboundPolicy(String denial) {
+        this.allowList = List.of();
+        this.loopbackOnly = false;
+        this.isOwnPort = _ -> false;
+        this.local = _ -> false;
+        this.denial = denial;
+    }
+
+    /// Returns a policy that forbids every connection.
+    public static OutboundPolicy denyAll(String reason) {
+        return new OutboundPolicy(reason);
     }
 
     /// @param allowList the entries of [#ALLOW_LIST]
@@ -85,6 +102,9 @@ public final class OutboundPolicy {
     /// @param configured whether an operator named this target, as opposed to a client
     public Optional<String> rejectionReason(
             String host, InetAddress address, int port, boolean configured) {
+        if (denial != null) {
+            return Optional.of(denial);
+        }
         if (address.isLinkLocalAddress()
                 || address.isMulticastAddress()
                 || address.isAnyLocalAddress()) {
@@ -108,7 +128,7 @@ public final class OutboundPolicy {
 
     /// Like [#rejectionReason], for a host that only an HTTP proxy can resolve.
     public Optional<String> unresolvedRejectionReason(String host, int port) {
-        return checkAllowList(host, null, port);
+        return denial != null ? Optional.of(denial) : checkAllowList(host, null, port);
     }
 
     private Optional<String> checkAllowList(String host, @Nullable InetAddress address, int port) {

@@ -70,7 +70,11 @@ public final class ClockKeeper implements AutoCloseable {
     public static ClockKeeper open(Platform machine, Duration gapHold) throws IOException {
         Stored stored = read(machine.disk());
         ClusterTime time =
-                new ClusterTime(machine.clock(), new RetentionClock(stored.state, gapHold));
+                new ClusterTime(
+                        machine.clock(),
+                        ClusterDirectory.isDrill(machine.disk())
+                                ? RetentionClock.stopped()
+                                : new RetentionClock(stored.state, gapHold));
         time.adoptRewound(stored.rewoundMs);
         time.setPeers(PeerAddressBook.read(machine.disk()).others().keySet());
         return new ClockKeeper(time, machine);

@@ -17,6 +17,9 @@ public final class ClusterDirectory {
     /// The marker file of a data directory whose node was removed from its cluster.
     public static final String REMOVED = "removed";
 
+    /// The marker file of a drill: a restored cluster that runs beside its source.
+    public static final String DRILL = "drill";
+
     /// The marker file of a data directory that was recovered as a single-node cluster.
     private static final String RECOVERED = "recovered";
 
@@ -87,6 +90,10 @@ public final class ClusterDirectory {
     /// directory.
     public static boolean wasRemoved(Disk disk) throws IOException {
         return disk.exists(REMOVED);
+    }
+
+    public static boolean isDrill(Disk disk) throws IOException {
+        return disk.exists(DRILL);
     }
 
     /// Marks the directory as removed, so that no node starts on it.

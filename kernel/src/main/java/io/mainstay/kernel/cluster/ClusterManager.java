@@ -53,12 +53,16 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
+    /// Replaces the address of the source's node in the membership record of a drill.
+    private static final String DRILL_ADDRESS = "127.0.0.1:0";
+
     private final Platform platform;
     private final TcpPeerLink link;
     private final MembersMachine machine = new MembersMachine();
     private final String release;
     private final String name;
     private final boolean peersEnabled;
+    private final boolean isDrill;
     private final BootstrapEndpoint bootstrapEndpoint = new BootstrapEndpoint(machine);
     private final NodeKeyManager keys;
     private final CaManager caManager;
@@ -96,7 +100,9 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
         this.name = name;
         this.release = release;
         this.ownMember = new OwnMemberPublisher(this, release, memory);
-        this.addressBook = PeerAddressBook.read(platform.disk());
+        this.isDrill = ClusterDirectory.isDrill(platform.disk());
+        this.addressBook =
+                isDrill ? new PeerAddressBook("", Map.of()) : PeerAddressBook.read(platform.disk());
         this.link = new TcpPeerLink(platform.threads(), threads);
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
         this.caManager = new CaManager(machine, keys, link.calls(), this::commands, this::runAsync);
@@ -255,6 +261,12 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
     /// Call before [#onStarted].
     public void setRoles(NodeRoles configured) {
         ownMember.setRoles(configured);
+    }
+
+    /// Whether this node is a [drill][ClusterDirectory#DRILL]. Its stored members are the nodes of its
+    /// source, so it connects to none of them.
+    public boolean isDrill() {
+        return isDrill;
     }
 
     /// Returns the link to pass to [RaftGroups#open].
@@ -450,6 +462,8 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
                         platform.clock());
         if (!addressBook.own().isEmpty()) {
             ownMember.publishStart(addressBook.own());
+        } else if (isDrill && members().byNode().containsKey(opened.nodeId())) {
+            ownMember.publishStart(DRILL_ADDRESS);
         }
     }
 
@@ -510,7 +524,7 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
     private void onMembersChanged() {
         RaftGroups opened = groups;
         ClusterMembers now = machine.members();
-        if (opened == null || now.byNode().isEmpty()) {
+        if (opened == null || isDrill || now.byNode().isEmpty()) {
             return;
         }
         // File and network I/O must not run on the apply thread.
@@ -543,6 +557,10 @@ public final class ClusterManager implements ImpairmentFailover.Nodes, AutoClose
     public CompletableFuture<String> invite(String own) {
         if (isStarting()) {
             return rejectWhileStarting();
+        }
+        if (isDrill) {
+            return CompletableFuture.failedFuture(
+                    new IOException("This node cannot invite other nodes: it is a drill."));
         }
         if (!peersEnabled) {
             return CompletableFuture.failedFuture(

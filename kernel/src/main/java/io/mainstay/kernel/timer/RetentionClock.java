@@ -26,6 +26,7 @@ public final class RetentionClock {
 
     private final long holdMs;
     private final long lastRunMs;
+    private final boolean isStopped;
 
     // Guarded by this.
     private State state;
@@ -33,6 +34,16 @@ public final class RetentionClock {
 
     /// @param stored the [#state] of the last run
     public RetentionClock(State stored, Duration hold) {
+        this(stored, hold, false);
+    }
+
+    /// Returns a clock that stays at [#UNKNOWN].
+    public static RetentionClock stopped() {
+        return new RetentionClock(State.NONE, Duration.ZERO, true);
+    }
+
+    private RetentionClock(State stored, Duration hold, boolean isStopped) {
+        this.isStopped = isStopped;
         this.state = stored;
         this.lastRunMs = stored.timeMs;
         this.holdMs = hold.toMillis();
@@ -44,6 +55,9 @@ public final class RetentionClock {
 
     /// @param peerMs the latest retention time of the other nodes, which may have run through the gap
     synchronized void update(long clusterMs, long nowUptimeMs, long peerMs) {
+        if (isStopped) {
+            return;
+        }
         long knownMs = Math.max(timeMs(nowUptimeMs), peerMs);
         long gapMs = clusterMs - knownMs;
         long heldMs = gapMs - state.gapMs > MIN_GAP_MS ? 0 : state.heldMs + nowUptimeMs - uptimeMs;

@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 final class RunningNodeProbe {
 
     /// A [ReadyFile] in the data directory. It is stale unless the directory is locked.
-    static final String LISTENERS_FILE = "listeners.json";
+    static final String LISTENERS_FILE = DataDirectoryValidator.LISTENERS_FILE;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 

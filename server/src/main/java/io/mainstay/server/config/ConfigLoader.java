@@ -110,6 +110,8 @@ public final class ConfigLoader {
         loader.applyEnvironment(environment);
         flags.forEach(
                 (key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
+        // A drill does not read the plan.
+        DrillSettings.applyIfMarked(settings, loader.values);
         loader.applyPlan();
         return loader.finish(StoredSettings.read(new ResolvedConfig(settings, loader.values)));
     }

@@ -15,12 +15,14 @@ public record ConfigOrigin(Layer layer, String location) {
         PLAN,
         FILE,
         ENVIRONMENT,
-        FLAG
+        FLAG,
+        /// See [DrillSettings].
+        DRILL
     }
 
     static final ConfigOrigin DEFAULT = new ConfigOrigin(Layer.DEFAULT, "default");
 
-    /// Whether the operator has set the value in a file, a variable or a flag.
+    /// Whether the operator has set the value in a file, a variable or a flag, or by a drill.
     public boolean isConfigured() {
         return layer != Layer.DEFAULT && layer != Layer.STORED;
     }

@@ -10,6 +10,9 @@ public final class DataDirectoryValidator {
     /// The marker file that exists while a restore is unfinished.
     public static final String RESTORE_UNFINISHED = "restore-unfinished";
 
+    /// The file with the addresses of the node that ran last.
+    public static final String LISTENERS_FILE = "listeners.json";
+
     /// The prefix of the timestamped directories that hold discarded data. Nothing reads them.
     public static final String DISCARDED_PREFIX = "discarded-";
 

@@ -39,6 +39,9 @@ final class MemberListeners implements ClusterListeners {
 
     @Override
     public List<Listener> listeners(String port) {
+        if (cluster.isDrill()) {
+            return List.of();
+        }
         List<Listener> listeners = new ArrayList<>();
         for (ClusterMember member : cluster.members().byNode().values()) {
             String url = member.clients().get(port);

@@ -14,6 +14,7 @@ import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.platform.Platform;
+import io.mainstay.server.config.DrillSettings;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.health.MonitoredNode;
 import io.mainstay.server.node.NodeCoreOpener.Purpose;
@@ -60,7 +61,11 @@ public record NodeCore(
     static NodeCore open(NodeConfig config, NodeServices services) throws IOException {
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             return NodeCoreOpener.open(
-                    config, services, progress, Purpose.TRIAL, MachineListener.NONE);
+                    DrillSettings.applyIfMarked(config),
+                    services,
+                    progress,
+                    Purpose.TRIAL,
+                    MachineListener.NONE);
         }
     }
 

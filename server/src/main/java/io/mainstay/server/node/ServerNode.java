@@ -44,7 +44,6 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
-import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -54,6 +53,7 @@ import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.backup.BackupScheduler;
 import io.mainstay.server.backup.NodeBackupWriter;
+import io.mainstay.server.config.DrillSettings;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
@@ -61,6 +61,7 @@ import io.mainstay.server.controller.FaultConfirmations;
 import io.mainstay.server.controller.ReplacementReconciler;
 import io.mainstay.server.controller.StopTurns;
 import io.mainstay.server.directory.DataDirectoryDiscarder;
+import io.mainstay.server.directory.DrillMarker;
 import io.mainstay.server.health.ClockSkewMonitor;
 import io.mainstay.server.health.ClusterFindings;
 import io.mainstay.server.health.ClusterStatusCollector;
@@ -103,6 +104,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A running node: starts its [NodeCore] and then its heads (protocol listeners), and stops them in
 /// reverse order.
@@ -114,6 +116,7 @@ public final class ServerNode implements StartedNode {
 
     private final HeadManager heads;
     private final UnavailableListeners unavailable;
+    private final boolean isDrill;
 
     private final CompletableFuture<IOException> shutdownRequested = new CompletableFuture<>();
 
@@ -121,6 +124,7 @@ public final class ServerNode implements StartedNode {
     private volatile boolean hasStarted;
 
     private ServerNode(NodeConfig config) {
+        isDrill = DrillMarker.exists(config.dataDir());
         heads = new HeadManager(config);
         unavailable = new UnavailableListeners(heads::endpoints);
     }
@@ -128,7 +132,8 @@ public final class ServerNode implements StartedNode {
     /// Starts a node and returns when it serves clients.
     ///
     /// @throws IOException with a user-facing message, after stopping everything that was started
-    public static ServerNode start(NodeConfig config) throws IOException {
+    public static ServerNode start(NodeConfig loaded) throws IOException {
+        NodeConfig config = DrillSettings.applyIfMarked(loaded);
         ServerNode node = new ServerNode(config);
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             checkTls(config);
@@ -428,6 +433,9 @@ public final class ServerNode implements StartedNode {
 
     /// @param isProtected selects the node's own listeners that must not be called
     private OutboundPolicy outboundPolicy(NodeConfig config, Predicate<Endpoint> isProtected) {
+        if (isDrill) {
+            return OutboundPolicy.denyAll("this node is a drill, and makes no outgoing calls");
+        }
         return OutboundPolicy.of(
                 config.values().list(OutboundPolicy.ALLOW_LIST.key()),
                 !config.isExposed(),
@@ -559,19 +567,28 @@ public final class ServerNode implements StartedNode {
                         core.services().get(HealthChecks.class),
                         core.services().get(PeerRpc.class),
                         core.platform().clock()),
-                config.values().isOn("transactions.pause-outgoing-calls"),
+                config.values().isOn("transactions.pause-outgoing-calls")
+                        && !core.cluster().isDrill(),
                 clockSkew,
                 backupFailure,
                 core.services().get(TieredStorage.class)::problem,
                 core::isReady,
-                () -> notes(sampler, core.services().get(ClockKeeper.class).time().retention()),
+                () -> notes(sampler, core),
                 tls == null ? null : TlsFileValidator.followExpiry(tls).orElse(null),
                 core.platform().clock());
     }
 
-    private static List<String> notes(HistorySampler sampler, RetentionClock retention) {
+    private static List<String> notes(HistorySampler sampler, NodeCore core) {
         List<String> notes = new ArrayList<>(sampler.notes());
-        retention.describeGap().ifPresent(notes::add);
+        core.services()
+                .get(ClockKeeper.class)
+                .time()
+                .retention()
+                .describeGap()
+                .ifPresent(notes::add);
+        if (core.cluster().isDrill()) {
+            notes.addFirst(DrillSettings.NOTICE);
+        }
         return notes;
     }
 
@@ -582,8 +599,10 @@ public final class ServerNode implements StartedNode {
 
     @Override
     public List<String> listenerFailures() {
-        return unavailable.current().stream()
-                .map(failure -> String.valueOf(failure.getMessage()))
+        return Stream.concat(
+                        Stream.of(DrillSettings.NOTICE + ".").filter(_ -> isDrill),
+                        unavailable.current().stream()
+                                .map(failure -> String.valueOf(failure.getMessage())))
                 .toList();
     }
 

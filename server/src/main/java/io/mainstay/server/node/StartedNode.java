@@ -12,7 +12,8 @@ public interface StartedNode extends AutoCloseable {
     /// Returns the URL of every listener by name (`http`, `eureka`), in display order.
     Map<String, String> addresses();
 
-    /// Returns a user-facing message for each listener that could not open its port.
+    /// Returns a user-facing message for each listener that could not open its port, and one for a
+    /// drill, which opens none of its configured ports.
     default List<String> listenerFailures() {
         return List.of();
     }

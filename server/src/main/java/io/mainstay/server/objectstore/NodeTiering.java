@@ -3,6 +3,7 @@ package io.mainstay.server.objectstore;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
@@ -10,6 +11,7 @@ import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.WorkerPool;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,9 @@ public final class NodeTiering implements AutoCloseable {
     private static final int UPLOAD_THREADS = 2;
 
     private final Platform platform;
-    private final Optional<S3ObjectStore> store;
+    private final boolean isDrill;
+    private final Optional<S3ObjectStore> client;
+    private final Optional<ObjectStore> store;
     private final List<WorkerPool> pools = new ArrayList<>();
     private final TieredStorage storage;
     private final NodeServices services;
@@ -31,9 +35,12 @@ public final class NodeTiering implements AutoCloseable {
     private final Duration holdTime;
 
     /// Registers itself, the [TieredStorage] and any [ObjectStore] as services.
-    public NodeTiering(SettingValues settings, Platform platform, NodeServices services) {
+    public NodeTiering(SettingValues settings, Platform platform, NodeServices services)
+            throws IOException {
         this.platform = platform;
-        this.store = ObjectStoreSettings.open(settings);
+        this.isDrill = ClusterDirectory.isDrill(platform.disk());
+        this.client = ObjectStoreSettings.open(settings);
+        this.store = client.map(opened -> isDrill ? new ReadOnlyObjectStore(opened) : opened);
         this.services = services;
         this.holdTime = Duration.ofDays(settings.number(ObjectStoreSettings.HOLD_DAYS));
         this.reads = store.isEmpty() ? Runnable::run : newPool("mainstay-cold", READ_THREADS);
@@ -45,7 +52,7 @@ public final class NodeTiering implements AutoCloseable {
                         reads);
         services.register(NodeTiering.class, this);
         services.register(TieredStorage.class, storage);
-        store.ifPresent(client -> services.register(ObjectStore.class, client));
+        store.ifPresent(present -> services.register(ObjectStore.class, present));
     }
 
     /// Returns the time for which a backup that is not scheduled holds its objects.
@@ -63,7 +70,7 @@ public final class NodeTiering implements AutoCloseable {
                         "Tiered storage evicts nothing, because these nodes cannot read this node's objects",
                         "Give every node the same bucket and prefix, and copy objects from the wrong place to the right one.",
                         buckets::differingNodes);
-        if (store.isPresent()) {
+        if (store.isPresent() && !isDrill) {
             storage.pauseEvictionWhile(() -> !buckets.isShared());
             services.get(ServiceRuntime.class)
                     .every(
@@ -87,7 +94,7 @@ public final class NodeTiering implements AutoCloseable {
     @Override
     public void close() {
         storage.close();
-        store.ifPresent(S3ObjectStore::close);
+        client.ifPresent(S3ObjectStore::close);
         pools.forEach(WorkerPool::close);
     }
 }

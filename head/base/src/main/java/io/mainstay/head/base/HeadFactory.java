@@ -66,6 +66,13 @@ public interface HeadFactory {
                 .toList();
     }
 
+    /// Returns the values, by key, that give each of the head's listeners a free port.
+    default Map<String, String> freePortSettings(SettingValues values) {
+        Map<String, String> free = new LinkedHashMap<>();
+        ports().forEach(port -> free.put(port.portKey(), "0"));
+        return free;
+    }
+
     /// Returns the head's settings, apart from those of its ports.
     default List<Setting> settings() {
         return List.of();

@@ -119,6 +119,19 @@ public final class KafkaHeadFactory implements HeadFactory {
         return HeadFactory.super.toleratesPortConflict(values) && !hasNamedListeners(values);
     }
 
+    @Override
+    public Map<String, String> freePortSettings(SettingValues values) {
+        Map<String, String> free = new LinkedHashMap<>(HeadFactory.super.freePortSettings(values));
+        free.put(
+                ListenerSettings.LISTENERS,
+                String.join(
+                        ",",
+                        values.list(ListenerSettings.LISTENERS).stream()
+                                .map(listener -> listener.replaceFirst(":\\d+$", ":0"))
+                                .toList()));
+        return free;
+    }
+
     private static boolean hasNamedListeners(SettingValues values) {
         return !values.list(ListenerSettings.LISTENERS).isEmpty();
     }

@@ -180,6 +180,15 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         return plaintext;
     }
 
+    @Override
+    public Map<String, String> freePortSettings(SettingValues values) {
+        Map<String, String> free = new LinkedHashMap<>(HeadFactory.super.freePortSettings(values));
+        for (String key : List.of(TREE_PORTS, TLS_TREE_PORTS)) {
+            free.put(key, values.text(key).replaceAll("\\d+", "0"));
+        }
+        return free;
+    }
+
     private static List<Integer> plaintextTreePorts(SettingValues values) {
         return TlsSettings.isRequired(values) ? List.of() : treePorts(values, TREE_PORTS);
     }

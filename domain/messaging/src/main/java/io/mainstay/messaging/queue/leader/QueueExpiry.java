@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
@@ -69,7 +70,13 @@ final class QueueExpiry {
     /// Returns whether the queue has been unused for its configured expiry time.
     boolean isUnused() {
         long expiresMs = queue.view.settings().expiresMs();
-        return expiresMs >= 0 && dispatcher.nowMs() - usedAtMs >= expiresMs;
+        return expiresMs >= 0
+                && dispatcher.nowMs() - usedAtMs >= expiresMs
+                && !isRetentionStopped();
+    }
+
+    private boolean isRetentionStopped() {
+        return dispatcher.retentionTimeMs() == RetentionClock.UNKNOWN;
     }
 
     /// Deletes the queue if it has expired. Call only when it has no consumers.
@@ -77,6 +84,8 @@ final class QueueExpiry {
         long expiresMs = queue.view.settings().expiresMs();
         if (isUnused()) {
             queue.deleteUnused();
+        } else if (expiresMs >= 0 && isRetentionStopped()) {
+            markUsed();
         } else if (expiresMs >= 0) {
             dispatcher.wake(queue, usedAtMs + expiresMs);
         }
