@@ -37,7 +37,7 @@ tolerations: []
 readiness: local
 # Pause between the pods of a rolling update. Kubernetes before 1.34 ignores it.
 minReadySeconds: 45
-# How long a pod that is deleted waits for the cluster to be available without it.
+# How long a pod that is deleted waits for the cluster to be available without it, and for its turn.
 mayStopSeconds: 600
 # Listens on IPv6 addresses too.
 ipv6: false

@@ -16,6 +16,15 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
 {{ and (not (empty (.Values.tls).secret)) (ne (toString (.Values.tls).required) "false") }}
 {{- end }}
 
+{{- define "mainstay.mayStopSeconds" -}}
+{{ int (ternary 600 .Values.mayStopSeconds (kindIs "invalid" .Values.mayStopSeconds)) }}
+{{- end }}
+
+{{/* A node of 0.4 rejects cluster.stop-wait-ms, so it waits in its hook. --reuse-values and a rollback can select that image. */}}
+{{- define "mainstay.waitsInHook" -}}
+{{ if contains ":0.4." .Values.image }}true{{ end }}
+{{- end }}
+
 {{- define "mainstay.env" -}}
 {{- $isCluster := gt (int (.Main | default .).Values.nodes) 1 -}}
 - name: MAINSTAY_NODE_ID
@@ -35,6 +44,9 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
   valueFrom: {secretKeyRef: {name: {{ include "mainstay.secret" . | quote }}, key: cluster}}
 - name: MAINSTAY_CLUSTER_ZONE
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+{{- if not (include "mainstay.waitsInHook" .) }}
+- {name: MAINSTAY_CLUSTER_STOP_WAIT_MS, value: "{{ mul 1000 (include "mainstay.mayStopSeconds" .) }}"}
+{{- end }}
 {{- end }}
 {{- with .Values.roles }}
 - {name: MAINSTAY_NODE_ROLES, value: {{ join "," . | quote }}}

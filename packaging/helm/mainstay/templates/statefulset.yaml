@@ -3,7 +3,7 @@
 {{- $antiAffinity := .Values.antiAffinity | default "preferred" -}}
 {{- $zoneSpread := .Values.zoneSpread | default "preferred" -}}
 {{- $isCluster := gt (int (.Main | default .).Values.nodes) 1 -}}
-{{- $mayStop := int (ternary 600 .Values.mayStopSeconds (kindIs "invalid" .Values.mayStopSeconds)) -}}
+{{- $mayStop := int (include "mainstay.mayStopSeconds" .) -}}
 {{- if not (or .Values.clusterSecret .Values.existingSecret) -}}
 {{- if $isCluster -}}
 {{- fail "More than one node requires clusterSecret or existingSecret" -}}
@@ -79,11 +79,11 @@ spec:
           env:
             {{- include "mainstay.mergedEnv" . | trim | nindent 12 }}
 {{- if $isCluster }}
-          # The Service still sends new connections for a moment after a pod is deleted. Then the pod
-          # waits until the cluster stays available without it, and no other pod is stopping.
+          # The Service still sends new connections for a moment after a pod is deleted. After SIGTERM,
+          # the node waits until the cluster stays available without it, and no other pod is stopping.
           lifecycle:
             preStop:
-              httpGet: {path: "/may-stop?exclusive=true&delay=5&wait={{ $mayStop }}", port: http, scheme: {{ $scheme }}}
+              httpGet: {path: "/may-stop?delay=5{{ if include "mainstay.waitsInHook" . }}&wait={{ $mayStop }}{{ end }}", port: http, scheme: {{ $scheme }}}
 {{- end }}
           ports:
 {{- range $name, $port := omit (include "mainstay.ports" . | fromYaml) "dns" "dns-udp" }}

@@ -110,10 +110,10 @@ class ChartLifecycleTest {
         kubernetes.run(UPGRADE + "--reuse-values --set 'config=log.format: json'");
         kubernetes.await("the deletion of pod 2", () -> TestKubernetes.isTerminating(pod(2)));
 
-        // This request begins after the pod's hook, and outlasts its delay and first checks.
+        // This request outlasts the pod's hook, and the node's first checks after SIGTERM.
         assertThat(
                         kubernetes.run(
-                                "curl -sS -o /dev/null -w '%%{http_code}' 'http://%s:8700/may-stop?exclusive=true&delay=5&wait=5'"
+                                "curl -sS -o /dev/null -w '%%{http_code}' 'http://%s:8700/may-stop?delay=10&wait=5'"
                                         .formatted(pod(2).at("/status/podIP").asString())))
                 .isEqualTo("503");
         writer.awaitWrites(1, "while pod 0 is down and pod 2 is deleted");

@@ -94,7 +94,7 @@ class ChartProcessesTest {
             inside.run(readinessProbe("local"));
             assertThat(inside.run(CURL + ":8761/eureka/apps")).contains("shop-1");
 
-            // The last pod can never be spared, so its hook runs into `mayStopSeconds`.
+            // The last pod can never be spared, so it waits for all of `mayStopSeconds`.
             kubernetes.run("helm uninstall -n infra mainstay-prod");
             kubernetes.await("the last pod to stop", () -> kubernetes.pods().isEmpty());
         }

@@ -178,13 +178,24 @@ class ChartTest {
                         "nodes=3,clusterSecret=0123456789abcdef0123,ipv6=true,mayStopSeconds=90");
         assertThat(chart.container().getEnv())
                 .extracting(variable -> variable.getName() + "=" + variable.getValue())
-                .contains("MAINSTAY_BIND=::")
+                .contains("MAINSTAY_BIND=::", "MAINSTAY_CLUSTER_STOP_WAIT_MS=90000")
                 .anyMatch(
                         variable ->
                                 variable.matches(
                                         "MAINSTAY_ADVERTISED_HOST=.*\\.try-nodes\\.\\w+\\.svc\\.cluster\\.local"));
         assertThat(chart.container().getLifecycle().getPreStop().getHttpGet().getPath())
-                .endsWith("&wait=90");
+                .isEqualTo("/may-stop?delay=5");
+    }
+
+    @Test
+    void podsOfThePreviousReleaseWaitInTheirHook() throws IOException {
+        RenderedChart chart = RenderedChart.production(directory, "image=mainstay:0.4.0");
+
+        assertThat(chart.container().getEnv())
+                .extracting(EnvVar::getName)
+                .doesNotContain("MAINSTAY_CLUSTER_STOP_WAIT_MS");
+        assertThat(chart.container().getLifecycle().getPreStop().getHttpGet().getPath())
+                .isEqualTo("/may-stop?delay=5&wait=600");
     }
 
     @Test

@@ -7,7 +7,6 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 /// One run of a pod's container, with the probes and the `preStop` hook of its specification. A
 /// probe that would make a kubelet restart the container fails the test instead.
@@ -53,17 +52,23 @@ final class PodContainer {
         return readiness.isPassing && isRunning();
     }
 
+    /// Like [#probe], for a pod that is terminating. A kubelet then runs only the readiness probe.
+    boolean probeReadiness() {
+        readiness.runIfDue();
+        return readiness.isPassing && isRunning();
+    }
+
     /// Starts the hook. Its result does not matter: a kubelet stops the container in any case.
     Process startPreStopHook(Duration grace) throws IOException {
         JsonNode hook = spec.at("/lifecycle/preStop");
         return kubelet.start(hook.isMissingNode() ? "true" : request(hook, grace.toSeconds()));
     }
 
-    /// Sends SIGTERM, and returns whether the container has exited by the deadline.
-    boolean stop(Instant deadline) throws InterruptedException {
+    /// Sends SIGTERM, and returns the time at which a kubelet would kill the container.
+    Instant terminate(Instant deadline) {
         process.children().forEach(ProcessHandle::destroy);
-        long leftMs = Duration.between(Instant.now(), deadline).toMillis();
-        return process.waitFor(Math.max(leftMs, MIN_GRACE.toMillis()), TimeUnit.MILLISECONDS);
+        Instant earliest = Instant.now().plus(MIN_GRACE);
+        return deadline.isAfter(earliest) ? deadline : earliest;
     }
 
     /// A kubelet does not verify certificates.

@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.function.BooleanSupplier;
 
 /// Runs one Pod object on its own thread, from the first start of its container to its removal.
 ///
-/// The first deletion fixes the grace period. A later, shorter one does not interrupt the hook,
+/// The first deletion fixes the grace period. A later, shorter one does not interrupt the wait,
 /// because the kubelet's `SyncTerminatingPod` ignores its cancellation.
 final class PodWorker {
 
@@ -84,15 +85,22 @@ final class PodWorker {
         log("runs its preStop hook");
         Instant deadline = Instant.now().plus(period);
         Process hook = running.startPreStopHook(period);
-        while (hook.isAlive() && !kubelet.isPoweredOff(name)) {
-            report(running.probe());
-            Thread.sleep(Kubelet.POLL_INTERVAL);
-        }
-        log("stops");
-        log(running.stop(deadline) ? "has stopped" : "is killed");
+        probeWhile(running, hook::isAlive);
+        log("gets SIGTERM");
+        Instant killTime = running.terminate(deadline);
+        probeWhile(running, () -> running.isRunning() && Instant.now().isBefore(killTime));
+        log(running.isRunning() ? "is killed" : "has stopped");
         closeSandbox();
         report(false);
         kubelet.onStopped(name);
+    }
+
+    private void probeWhile(PodContainer running, BooleanSupplier condition)
+            throws IOException, InterruptedException {
+        while (condition.getAsBoolean() && !kubelet.isPoweredOff(name)) {
+            report(running.probeReadiness());
+            Thread.sleep(Kubelet.POLL_INTERVAL);
+        }
     }
 
     private void closeSandbox() {

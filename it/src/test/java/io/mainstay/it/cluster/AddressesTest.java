@@ -79,9 +79,7 @@ class AddressesTest {
                 var hook =
                         threads.submit(
                                 () ->
-                                        TestHttp.get(
-                                                        node.httpUrl()
-                                                                + "/may-stop?exclusive=true&delay=1&wait=120")
+                                        TestHttp.get(node.httpUrl() + "/may-stop?delay=1&wait=120")
                                                 .status());
                 var restart = threads.submit(() -> cluster.node(3).restart());
                 try (Admin admin =
@@ -102,12 +100,6 @@ class AddressesTest {
                 restart.get();
                 assertThat(hook.get()).isEqualTo(200);
             }
-            String second = cluster.node(2).httpUrl() + "/may-stop";
-            assertThat(TestHttp.get(second + "?wait=60").status()).isEqualTo(200);
-            assertThat(TestHttp.get(second + "?exclusive=true").status()).isEqualTo(503);
-            assertThat(node.terminate()).isTrue();
-            node.restart();
-            assertThat(TestHttp.get(second + "?exclusive=true&wait=60").status()).isEqualTo(200);
         }
     }
 

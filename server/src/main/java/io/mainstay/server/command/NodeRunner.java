@@ -101,6 +101,9 @@ final class NodeRunner {
     private void stop() {
         try {
             systemd.notifyStopping();
+            if (node.get() instanceof StartedNode current) {
+                current.awaitStopTurn();
+            }
             closeNode();
         } finally {
             stopped.complete(null);

@@ -165,6 +165,14 @@ public final class SettingsCatalog {
                         "Downtime of a node after which its replicas are rebuilt on other nodes; 0 for never. Set it on every node."));
         to.add(
                 Setting.number(
+                        "cluster.stop-wait-ms",
+                        "0",
+                        "ms",
+                        0,
+                        3_600_000,
+                        "Maximum time for which a node keeps serving after SIGTERM, until the cluster stays available without it and no other node is stopping or starting; 0: it stops at once."));
+        to.add(
+                Setting.number(
                         "cluster.min-replication-factor",
                         "0",
                         "",

@@ -94,12 +94,23 @@ public final class ClusterAdminService implements ClusterAdmin {
     public CompletionStage<MayStopJson> checkSafeToStop(String node) {
         return collector
                 .collect()
-                .thenApply(
-                        now -> {
-                            int nodeId = resolveNodeId(now.names(), node);
-                            return new MayStopJson(
-                                    now.canStop(nodeId), now.messages().stopMessage(nodeId));
-                        });
+                .thenCombine(
+                        stopTurns.holders(),
+                        (now, holders) -> mayStop(now, resolveNodeId(now.names(), node), holders));
+    }
+
+    /// @param holders the nodes that have a turn to stop
+    static MayStopJson mayStop(ClusterStatusSnapshot now, int node, List<Integer> holders) {
+        for (int holder : holders) {
+            if (holder != node) {
+                return new MayStopJson(
+                        false, "No: %s has the turn to stop.".formatted(now.name(holder)));
+            }
+        }
+        return new MayStopJson(
+                now.canStop(node),
+                now.messages().stopMessage(node)
+                        + (holders.isEmpty() ? "" : " It has the turn to stop."));
     }
 
     @Override
@@ -113,11 +124,6 @@ public final class ClusterAdminService implements ClusterAdmin {
                                         now.names().size() == 1,
                                         now.canStop(self),
                                         now.messages().stopMessage(self)));
-    }
-
-    @Override
-    public CompletionStage<Boolean> tryTakeStopTurn() {
-        return stopTurns.tryTake();
     }
 
     /// @throws NoSuchElementException with a user-facing message if no node matches, or more than

@@ -1,56 +1,95 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.Feature;
 import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
-import io.mainstay.platform.Clock;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 
-import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Lets nodes that are asked to stop together do so one at a time. A node announces its turn before
 /// it asks the others for theirs, so of two nodes at least one sees the other. Both may withdraw.
+///
+/// A turn lasts until the node has stopped. No other is granted while a node is starting, either.
+/// Only a shutdown signal takes a turn ([StopTurnWaiter]), so no client can delay the others.
 public final class StopTurns {
-    /// Longer than a shutdown. Only a node that did not stop after all reaches it.
-    static final Duration TURN = Duration.ofSeconds(150);
 
-    private static final RpcMethod<Boolean, Boolean> IS_STOPPING =
+    /// The state of a node, as far as it affects the turns of the others.
+    enum Phase implements NumberedEnum {
+        /// It has not been ready yet.
+        STARTING(1),
+        RUNNING(2),
+        /// It is checking whether another node has the turn.
+        ASKING(3),
+        /// It has the turn.
+        STOPPING(4);
+
+        private final int number;
+
+        Phase(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+    }
+
+    private static final RpcMethod<Boolean, Phase> IS_STOPPING =
             new RpcMethod<>(
                     RpcMethod.Numbers.IS_STOPPING,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     FieldCodec.FLAG,
-                    FieldCodec.FLAG);
+                    FieldCodec.ofFields(
+                            (out, phase) -> out.number(phase.number()),
+                            in -> NumberedEnum.of(Phase.class, in.number())));
 
     private final PeerRpc rpc;
     private final Supplier<CompletableFuture<ClusterStatusSnapshot>> status;
     private final FeatureGate features;
-    private final Clock clock;
+    private final BooleanSupplier isReady;
 
-    private volatile boolean isAsking;
-    private volatile long turnEndNanos;
+    /// Stays set, so that a node that later cannot serve does not keep the others from stopping.
+    private volatile boolean hasBeenReady;
 
+    private volatile Phase phase = Phase.RUNNING;
+
+    /// @param isReady whether this node serves clients
     public StopTurns(
             PeerRpc rpc,
             Supplier<CompletableFuture<ClusterStatusSnapshot>> status,
             FeatureGate features,
-            Clock clock) {
+            BooleanSupplier isReady) {
         this.rpc = rpc;
         this.status = status;
         this.features = features;
-        this.clock = clock;
-        turnEndNanos = clock.nanoTime();
-        rpc.serve(
-                IS_STOPPING,
-                (_, _, done) -> done.accept(isAsking || turnEndNanos - clock.nanoTime() > 0));
+        this.isReady = isReady;
+        rpc.serve(IS_STOPPING, (_, _, done) -> done.accept(reportedPhase()));
     }
 
-    /// Completes with whether this node may stop now. Calls must not overlap.
+    /// Records whether this node has become ready.
+    public void tick() {
+        if (!hasBeenReady && isReady.getAsBoolean()) {
+            hasBeenReady = true;
+        }
+    }
+
+    private Phase reportedPhase() {
+        Phase current = phase;
+        return current == Phase.RUNNING && !hasBeenReady ? Phase.STARTING : current;
+    }
+
+    /// Completes with whether this node may stop now. If so, it must. Calls must not overlap.
     CompletableFuture<Boolean> tryTake() {
         // A node that cannot be spared announces nothing, so that it delays no other.
         return status.get()
@@ -62,31 +101,42 @@ public final class StopTurns {
                                                 now.names().size() == 1));
     }
 
+    /// Completes with the ids of the responding nodes that have a turn.
+    CompletableFuture<List<Integer>> holders() {
+        return collectPhases()
+                .thenApply(
+                        phases ->
+                                phases.byNode().entrySet().stream()
+                                        .filter(node -> node.getValue() == Phase.STOPPING)
+                                        .map(Map.Entry::getKey)
+                                        .toList());
+    }
+
     private CompletableFuture<Boolean> announce() {
-        isAsking = true;
+        phase = Phase.ASKING;
         return status.get()
-                .thenCompose(
-                        now -> {
-                            var others = new CompletableFuture<RpcResponses<Boolean>>();
-                            rpc.callAll(IS_STOPPING, true, others::complete);
-                            return others.thenApply(responses -> isTurn(now, responses));
-                        })
+                .thenCompose(now -> collectPhases().thenApply(phases -> isTurn(now, phases)))
                 .whenComplete(
-                        (isTurn, _) -> {
-                            if (Boolean.TRUE.equals(isTurn)) {
-                                turnEndNanos = clock.nanoTime() + TURN.toNanos();
-                            }
-                            isAsking = false;
-                        });
+                        (isTurn, _) ->
+                                phase =
+                                        Boolean.TRUE.equals(isTurn)
+                                                ? Phase.STOPPING
+                                                : Phase.RUNNING);
+    }
+
+    private CompletableFuture<RpcResponses<Phase>> collectPhases() {
+        var phases = new CompletableFuture<RpcResponses<Phase>>();
+        rpc.callAll(IS_STOPPING, true, phases::complete);
+        return phases;
     }
 
     /// A node that has reported and then does not respond may have used its turn.
-    private boolean isTurn(ClusterStatusSnapshot now, RpcResponses<Boolean> stopping) {
+    private boolean isTurn(ClusterStatusSnapshot now, RpcResponses<Phase> phases) {
         int self = rpc.transport().self();
         return now.canStop(self)
-                && stopping.byNode().entrySet().stream()
-                        .noneMatch(node -> node.getKey() != self && node.getValue())
+                && phases.byNode().entrySet().stream()
+                        .allMatch(node -> node.getKey() == self || node.getValue() == Phase.RUNNING)
                 && (!features.isEnabled(Feature.STOP_TURNS)
-                        || Collections.disjoint(stopping.unresponsive(), now.reports().keySet()));
+                        || Collections.disjoint(phases.unresponsive(), now.reports().keySet()));
     }
 }

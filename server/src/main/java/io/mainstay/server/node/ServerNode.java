@@ -59,6 +59,7 @@ import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.FaultConfirmations;
 import io.mainstay.server.controller.ReplacementReconciler;
+import io.mainstay.server.controller.StopTurnWaiter;
 import io.mainstay.server.controller.StopTurns;
 import io.mainstay.server.directory.DataDirectoryDiscarder;
 import io.mainstay.server.directory.DrillMarker;
@@ -95,6 +96,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +124,8 @@ public final class ServerNode implements StartedNode {
 
     /// Set once every listener is open.
     private volatile boolean hasStarted;
+
+    private volatile @Nullable StopTurnWaiter stopTurnWaiter;
 
     private ServerNode(NodeConfig config) {
         isDrill = DrillMarker.exists(config.dataDir());
@@ -486,6 +490,18 @@ public final class ServerNode implements StartedNode {
                         services.get(PeerRpc.class),
                         core.groups().segments(),
                         services.get(ClockKeeper.class).time().retention()));
+        StopTurns stopTurns =
+                new StopTurns(
+                        services.get(PeerRpc.class),
+                        collector::collect,
+                        placement,
+                        () -> hasStarted && core.isReady());
+        services.get(ServiceRuntime.class).every(ServiceRuntime.TICK, stopTurns::tick);
+        stopTurnWaiter =
+                new StopTurnWaiter(
+                        stopTurns,
+                        Duration.ofMillis(config.values().number("cluster.stop-wait-ms")),
+                        core.platform().clock());
         services.register(
                 ClusterAdmin.class,
                 new ClusterAdminService(
@@ -498,11 +514,7 @@ public final class ServerNode implements StartedNode {
                         contents,
                         services.get(GroupDirectory.class),
                         services.get(PlacementService.class),
-                        new StopTurns(
-                                services.get(PeerRpc.class),
-                                collector::collect,
-                                placement,
-                                core.platform().clock())));
+                        stopTurns));
         ReplacementReconciler replacements =
                 new ReplacementReconciler(core.cluster(), core.groups(), collector, contents);
         parts.add(
@@ -614,6 +626,13 @@ public final class ServerNode implements StartedNode {
     @Override
     public CompletableFuture<IOException> shutdownRequested() {
         return shutdownRequested;
+    }
+
+    @Override
+    public void awaitStopTurn() {
+        if (stopTurnWaiter instanceof StopTurnWaiter waiter) {
+            waiter.await(shutdownRequested);
+        }
     }
 
     /// Stops the heads first, so that no client gets a response that the journal does not back.

@@ -29,6 +29,10 @@ public interface StartedNode extends AutoCloseable {
         listener.accept(addresses());
     }
 
+    /// Blocks while the cluster needs this node, for at most `cluster.stop-wait-ms`. The caller must
+    /// then close it.
+    default void awaitStopTurn() {}
+
     /// Shuts the node down gracefully and returns when the journal is closed.
     @Override
     void close();

@@ -37,8 +37,11 @@ class StopTurnsSimulationTest {
     /// The handlers of the nodes that are running.
     private final Map<Integer, RpcTransport.Handler> handlers = new TreeMap<>();
 
-    /// The nodes that have got a turn and have not started again.
+    /// The nodes that have got a turn and do not serve clients again yet.
     private final Set<Integer> leaving = new HashSet<>();
+
+    /// The nodes that have started again, and do not serve clients yet.
+    private final Set<Integer> starting = new HashSet<>();
 
     private final Map<Integer, Integer> turns = new TreeMap<>();
 
@@ -60,23 +63,55 @@ class StopTurnsSimulationTest {
     }
 
     @Test
-    void turnOfANodeThatKeepsRunningExpires() {
+    void nodeThatHasNotBeenReadyDelaysTheOthers() {
+        starting.add(3);
         List<StopTurns> nodes = NODES.stream().map(this::start).toList();
+        assertThat(getsTurn(nodes.get(0))).isFalse();
+
+        starting.remove(3);
+        nodes.get(2).tick();
+        starting.add(3);
+        nodes.get(2).tick();
+
         assertThat(getsTurn(nodes.get(0))).isTrue();
-        assertThat(getsTurn(nodes.get(1))).isFalse();
+    }
 
-        clock.advance(StopTurns.TURN);
-
+    @Test
+    void mayStopNamesTheNodeThatHasTheTurn() {
+        List<StopTurns> nodes = NODES.stream().map(this::start).toList();
+        assertThat(await(nodes.get(2).holders())).isEmpty();
         assertThat(getsTurn(nodes.get(1))).isTrue();
+        assertThat(getsTurn(nodes.get(0))).isFalse();
+
+        List<Integer> holders = List.of();
+        for (int attempt = 0; attempt < 20 && holders.isEmpty(); attempt++) {
+            holders = await(nodes.get(2).holders());
+        }
+        ClusterStatusSnapshot now = await(status());
+
+        assertThat(holders).containsExactly(2);
+        assertThat(ClusterAdminService.mayStop(now, 2, holders).mayStop()).isTrue();
+        assertThat(ClusterAdminService.mayStop(now, 1, holders).mayStop()).isFalse();
+        assertThat(ClusterAdminService.mayStop(now, 1, holders).sentence()).contains(" b ");
+    }
+
+    @Test
+    void waitWithoutATurnEndsAtTheTimeoutOrWhenTheNodeFails() {
+        new StopTurnWaiter(start(1), Duration.ofMillis(1), clock).await(new CompletableFuture<>());
+        new StopTurnWaiter(start(2), Duration.ofHours(1), clock)
+                .await(CompletableFuture.completedFuture(null));
+    }
+
+    private <T> T await(CompletableFuture<T> result) {
+        while (!result.isDone()) {
+            runEvent();
+        }
+        return result.join();
     }
 
     private boolean getsTurn(StopTurns node) {
         for (int attempt = 0; attempt < 20; attempt++) {
-            CompletableFuture<Boolean> turn = node.tryTake();
-            while (!turn.isDone()) {
-                runEvent();
-            }
-            if (turn.join()) {
+            if (await(node.tryTake())) {
                 return true;
             }
         }
@@ -88,11 +123,14 @@ class StopTurnsSimulationTest {
     }
 
     private StopTurns start(int node) {
-        return new StopTurns(
-                new PeerRpc(new Link(node)),
-                this::status,
-                FeatureGate.at(FormatLevel.NEWEST),
-                clock);
+        StopTurns own =
+                new StopTurns(
+                        new PeerRpc(new Link(node)),
+                        this::status,
+                        FeatureGate.at(FormatLevel.NEWEST),
+                        () -> !starting.contains(node));
+        own.tick();
+        return own;
     }
 
     private void ask(int node, StopTurns own) {
@@ -112,9 +150,22 @@ class StopTurnsSimulationTest {
         handlers.remove(node);
         events.add(
                 () -> {
-                    leaving.remove(node);
-                    ask(node, start(node));
+                    starting.add(node);
+                    StopTurns own = start(node);
+                    events.add(() -> becomeReady(node, own));
                 });
+    }
+
+    /// Takes many events, so that the others ask meanwhile.
+    private void becomeReady(int node, StopTurns own) {
+        if (random.nextInt(20) > 0) {
+            events.add(() -> becomeReady(node, own));
+            return;
+        }
+        starting.remove(node);
+        leaving.remove(node);
+        own.tick();
+        ask(node, own);
     }
 
     private CompletableFuture<ClusterStatusSnapshot> status() {

@@ -28,12 +28,8 @@ public interface ClusterAdmin {
     /// @param node the node's name or id
     CompletionStage<MayStopJson> checkSafeToStop(String node);
 
-    /// Like [#checkSafeToStop], for this node.
+    /// Checks whether the cluster stays available without this node.
     CompletionStage<StopCheck> checkLocalNodeSafeToStop();
-
-    /// Completes with whether this node may stop now. If so, no other node gets a turn until this one
-    /// has stopped. Calls must not overlap.
-    CompletionStage<Boolean> tryTakeStopTurn();
 
     /// @param isOnlyNode whether the cluster has no other node
     /// @param message a user-facing explanation of `isSafe`

@@ -95,10 +95,6 @@ paths:
           in: query
           description: Seconds for which to repeat the check while the node may not stop.
           schema: { type: integer, minimum: 0, maximum: 3600, default: 0 }
-        - name: exclusive
-          in: query
-          description: Lets nodes stop one at a time. After a 200, such requests succeed at no other node until this one has stopped, or for 150 s.
-          schema: { type: boolean, default: false }
       responses:
         "200":
           description: The cluster stays available without this node, or it is the only node.

@@ -15,37 +15,27 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// `/may-stop`: holds a request until this node can stop without an outage. It serves the `preStop`
-/// hook of Kubernetes, which has no credentials, so it reveals no reason, and all requests share
-/// one check a second. Thread-safe.
+/// hook of Kubernetes, which has no credentials, so it changes nothing and reveals no reason, and
+/// all requests share one check a second. Thread-safe.
 final class StopHook {
     private static final int MAX_SECONDS = 3_600;
     private static final long POLL_MS = 1_000;
 
+    private final @Nullable ClusterAdmin cluster;
     private final Clock clock;
-    private final SharedCheck safety;
-    private final SharedCheck turn;
+
+    // Guarded by this object.
+    private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
+    private boolean isExpired = true;
 
     /// @param cluster `null` if this node knows of no cluster
     StopHook(@Nullable ClusterAdmin cluster, Clock clock) {
+        this.cluster = cluster;
         this.clock = clock;
-        Supplier<CompletionStage<Boolean>> alone = () -> CompletableFuture.completedFuture(true);
-        safety =
-                new SharedCheck(
-                        cluster == null
-                                ? alone
-                                : () ->
-                                        cluster.checkLocalNodeSafeToStop()
-                                                .thenApply(
-                                                        result ->
-                                                                result.isSafe()
-                                                                        || result.isOnlyNode()));
-        turn = new SharedCheck(cluster == null ? alone : cluster::tryTakeStopTurn);
     }
 
     AdminRoute route() {
@@ -60,7 +50,6 @@ final class StopHook {
     private void handle(AdminRequest request) throws BadRequestException {
         long delayMs = seconds(request, "delay") * POLL_MS;
         long waitMs = seconds(request, "wait") * POLL_MS;
-        SharedCheck check = request.queryFlag("exclusive") ? turn : safety;
         Vertx vertx = Vertx.currentContext().owner();
         long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs + waitMs);
         // A kubelet stops the container as soon as the hook's connection closes.
@@ -73,19 +62,14 @@ final class StopHook {
                             isSafe ? 200 : 503,
                             isSafe ? "may stop\n" : "may not stop\n");
                 };
-        vertx.setTimer(Math.max(1, delayMs), _ -> poll(vertx, request, check, endNanos, respond));
+        vertx.setTimer(Math.max(1, delayMs), _ -> poll(vertx, request, endNanos, respond));
     }
 
     private static int seconds(AdminRequest request, String name) throws BadRequestException {
         return request.query(name, "0").equals("0") ? 0 : request.query(name, 1, MAX_SECONDS);
     }
 
-    private void poll(
-            Vertx vertx,
-            AdminRequest request,
-            SharedCheck check,
-            long endNanos,
-            Consumer<Boolean> respond) {
+    private void poll(Vertx vertx, AdminRequest request, long endNanos, Consumer<Boolean> respond) {
         if (request.http().response().closed()) {
             return;
         }
@@ -94,37 +78,31 @@ final class StopHook {
                     if (isSafe || clock.nanoTime() - endNanos >= 0) {
                         respond.accept(isSafe);
                     } else {
-                        // The jitter separates nodes that have denied each other a turn.
-                        vertx.setTimer(
-                                POLL_MS / 2 + Math.floorMod(clock.nanoTime() / 1_000, POLL_MS),
-                                _ -> poll(vertx, request, check, endNanos, respond));
+                        vertx.setTimer(POLL_MS, _ -> poll(vertx, request, endNanos, respond));
                     }
                 };
-        var _ = check.result(vertx).thenAccept(request.onLoop(onChecked));
+        var _ = sharedCheck(vertx).thenAccept(request.onLoop(onChecked));
     }
 
-    private static final class SharedCheck {
-        private final Supplier<CompletionStage<Boolean>> check;
-
-        // Guarded by this object.
-        private CompletableFuture<Boolean> result = CompletableFuture.completedFuture(false);
-        private boolean isExpired = true;
-
-        SharedCheck(Supplier<CompletionStage<Boolean>> check) {
-            this.check = check;
+    private synchronized CompletableFuture<Boolean> sharedCheck(Vertx vertx) {
+        if (cluster == null) {
+            return CompletableFuture.completedFuture(true);
         }
-
-        synchronized CompletableFuture<Boolean> result(Vertx vertx) {
-            if (isExpired) {
-                isExpired = false;
-                result = check.get().exceptionally(_ -> false).toCompletableFuture();
-                var _ = result.thenRun(() -> vertx.setTimer(POLL_MS / 2, _ -> expire()));
-            }
-            return result;
+        if (isExpired) {
+            isExpired = false;
+            check =
+                    cluster.checkLocalNodeSafeToStop()
+                            .handle(
+                                    (result, _) ->
+                                            result != null
+                                                    && (result.isSafe() || result.isOnlyNode()))
+                            .toCompletableFuture();
+            var _ = check.thenRun(() -> vertx.setTimer(POLL_MS / 2, _ -> expire()));
         }
+        return check;
+    }
 
-        private synchronized void expire() {
-            isExpired = true;
-        }
+    private synchronized void expire() {
+        isExpired = true;
     }
 }
