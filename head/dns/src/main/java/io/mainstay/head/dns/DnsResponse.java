@@ -1,8 +1,10 @@
 package io.mainstay.head.dns;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,7 +21,11 @@ final class DnsResponse {
 
     private static final int POINTER = 0xc000;
     private static final int MAX_POINTER_POSITION = 0x3fff;
-    private static final int RECORD_HEADER_BYTES = 12;
+
+    /// The size of the type, class, TTL and data length, which follow a record's name.
+    private static final int RECORD_FIELDS_BYTES = 10;
+
+    private static final byte[] QUESTION_NAME = pointerTo(DnsQuery.HEADER_BYTES);
     private static final int OPT_BYTES = 11;
     private static final int EXTENDED_ERROR_OPTION = 15;
 
@@ -32,8 +38,8 @@ final class DnsResponse {
     private final ByteBuf out = Unpooled.buffer();
     private final Set<DnsRecord> answers = new HashSet<>();
 
-    /// The addresses of SRV targets, and the position of each target's name.
-    private final Map<DnsRecord, Integer> targets = new LinkedHashMap<>();
+    /// The addresses of SRV targets, and the encoded name of each: a pointer if one can reach it.
+    private final Map<DnsRecord, byte[]> targets = new LinkedHashMap<>();
 
     private DnsCode code = DnsCode.NO_ERROR;
     private String reason = "";
@@ -78,7 +84,7 @@ final class DnsResponse {
         if (answers.contains(answer)) {
             return;
         }
-        if (tryWrite(DnsQuery.HEADER_BYTES, answer, ttlSeconds)) {
+        if (tryWrite(QUESTION_NAME, answer, ttlSeconds)) {
             answers.add(answer);
         } else {
             isTruncated = true;
@@ -87,19 +93,31 @@ final class DnsResponse {
 
     /// Adds an SRV record, and the address of its target if room is left in the end.
     void add(DnsRecord service, DnsRecord address) {
-        int target = out.writerIndex() + RECORD_HEADER_BYTES + DnsRecord.SRV_NUMBERS_BYTES;
+        int target =
+                out.writerIndex()
+                        + QUESTION_NAME.length
+                        + RECORD_FIELDS_BYTES
+                        + DnsRecord.SRV_NUMBERS_BYTES;
         add(service);
-        if (target < out.writerIndex() && target <= MAX_POINTER_POSITION) {
-            targets.putIfAbsent(address, target);
+        if (target < out.writerIndex()) {
+            targets.putIfAbsent(
+                    address,
+                    target <= MAX_POINTER_POSITION
+                            ? pointerTo(target)
+                            : ByteBufUtil.getBytes(out, target, out.writerIndex() - target));
         }
     }
 
-    private boolean tryWrite(int namePosition, DnsRecord record, int ttl) {
+    private static byte[] pointerTo(int position) {
+        return ByteBuffer.allocate(Short.BYTES).putShort((short) (POINTER | position)).array();
+    }
+
+    private boolean tryWrite(byte[] name, DnsRecord record, int ttl) {
         byte[] data = record.data().array();
-        if (out.writerIndex() + RECORD_HEADER_BYTES + data.length > limitBytes) {
+        if (out.writerIndex() + name.length + RECORD_FIELDS_BYTES + data.length > limitBytes) {
             return false;
         }
-        out.writeShort(POINTER | namePosition)
+        out.writeBytes(name)
                 .writeShort(record.type())
                 .writeShort(DnsQuery.CLASS_IN)
                 .writeInt(ttl)
@@ -115,10 +133,13 @@ final class DnsResponse {
             // The question's name ends with the domain, and its type and class follow.
             int domainPosition =
                     out.writerIndex() - Integer.BYTES - DnsRecord.encodeName(domain).length;
-            authorities = tryWrite(domainPosition, DnsRecord.startOfAuthority(domain), 0) ? 1 : 0;
+            authorities =
+                    tryWrite(pointerTo(domainPosition), DnsRecord.startOfAuthority(domain), 0)
+                            ? 1
+                            : 0;
         }
         int additionals = 0;
-        for (Map.Entry<DnsRecord, Integer> target : targets.entrySet()) {
+        for (Map.Entry<DnsRecord, byte[]> target : targets.entrySet()) {
             additionals += tryWrite(target.getValue(), target.getKey(), ttlSeconds) ? 1 : 0;
         }
         if (query.udpBytes() > 0) {
