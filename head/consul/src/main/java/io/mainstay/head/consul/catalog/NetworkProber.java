@@ -154,6 +154,10 @@ public final class NetworkProber implements CheckProber {
         }
 
         void start() {
+            // Creating a client can take seconds on a busy node, which is not the target's fault.
+            if (check.type().equals(ConsulCheck.HTTP) || check.type().equals(ConsulCheck.GRPC)) {
+                var _ = httpClient();
+            }
             long timer =
                     clients.vertx.setTimer(
                             timeoutMs,
