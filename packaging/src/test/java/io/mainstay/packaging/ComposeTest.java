@@ -7,6 +7,7 @@ import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import java.util.List;
 
 /// Runs the Compose commands of the installation guide, with Docker Compose on Podman.
 @LongTest
+@Tag("containers")
 class ComposeTest {
 
     /// Podman leaves the timers of health checks to systemd, which the host lacks.

@@ -7,6 +7,7 @@ import io.mainstay.testkit.tools.TestTools;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 
 /// Runs the container commands of the installation guide on Podman.
 @LongTest
+@Tag("containers")
 class ContainerImageTest {
 
     private static final String READY = "curl -fsm 5 127.0.0.1:8700/readyz";
@@ -67,11 +69,12 @@ class ContainerImageTest {
         assertThat(host.run(keys)).isEqualTo(count).matches("\\d{4,}\n");
     }
 
-    @Test
-    void dockerfileBuildsAnImageThatRunsWithTheLeastMemory() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"512m", "1g"})
+    void dockerfileBuildsAnImageWhoseFullStoresFitTheMemoryLimit(String memory) throws IOException {
         host.importBaseImage();
         host.run(build);
-        startWith("--memory 512m");
+        startWith("--memory " + memory);
 
         assertThat(host.run("podman exec mainstay id -un")).isEqualTo("mainstay\n");
         host.fillStores("mainstay");
