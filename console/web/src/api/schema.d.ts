@@ -2997,6 +2997,23 @@ export interface PublishedBatch {
   unknown: number;
 }
 /**
+ * The result of importing messages.
+ */
+export interface ImportedMessages {
+  /**
+   * Number of leading messages that the queue has stored, now or earlier.
+   */
+  accepted: number;
+  /**
+   * Those among them that it had stored earlier.
+   */
+  duplicates: number;
+  /**
+   * Why no message was accepted; otherwise empty.
+   */
+  stopped: string;
+}
+/**
  * The result of moving messages.
  */
 export interface Moved {
@@ -3664,6 +3681,10 @@ export interface KvKey {
    * The id of its lease or session.
    */
   lease?: string;
+  /**
+   * Consul's flags, unless they are 0.
+   */
+  flags?: number;
 }
 /**
  * One page of keys.
@@ -3688,6 +3709,18 @@ export interface KvKeys {
  */
 export interface KvValue {
   value: string;
+  /**
+   * `utf8` or `base64`.
+   *
+   * @default "utf8"
+   */
+  encoding?: string;
+  /**
+   * Consul's flags; only with `If-None-Match: *`.
+   *
+   * @default 0
+   */
+  flags?: number;
 }
 /**
  * A lease of etcd or a session of Consul.

@@ -90,6 +90,18 @@ public final class AdminClient {
         return call("GET", path, null);
     }
 
+    /// Like [#get], but returns null if the resource does not exist.
+    public @Nullable Object find(String path) {
+        try {
+            return get(path);
+        } catch (CliException failure) {
+            if (failure.exitCode() == ExitCode.NOT_FOUND) {
+                return null;
+            }
+            throw failure;
+        }
+    }
+
     /// Returns the `Authorization` header, for a request to another listener of the same node.
     public @Nullable String authorization() {
         return authorization;

@@ -68,7 +68,18 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
     }
 
     private AdminClient client() {
-        AdminClient client = server.client();
+        return inNamespace(server.client());
+    }
+
+    /// Returns a client of the node that a command copies from, in the command's namespace.
+    protected final AdminClient sourceClient(SourceOption source) {
+        if (source.server().isBlank()) {
+            throw new CliException(ExitCode.USAGE, "--source is empty");
+        }
+        return inNamespace(server.clientOf(source.server()));
+    }
+
+    private AdminClient inNamespace(AdminClient client) {
         for (CommandSpec mixin : spec == null ? List.<CommandSpec>of() : spec.mixins().values()) {
             if (mixin.userObject() instanceof NamespaceOption option) {
                 client.selectNamespace(option.selected());

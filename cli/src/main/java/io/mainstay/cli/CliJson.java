@@ -150,4 +150,9 @@ public final class CliJson {
         Object array = value instanceof List<?> ? value : member(value, name);
         return array instanceof List<?> entries ? entries : List.of();
     }
+
+    /// Returns a member that is a number, or else 0.
+    public static long number(@Nullable Object value, String name) {
+        return member(value, name) instanceof Number number ? number.longValue() : 0;
+    }
 }

@@ -78,6 +78,17 @@ public final class ServerOptions {
                 Duration.ofSeconds(timeoutSeconds));
     }
 
+    /// Returns a client of another node, as if `--server` named it.
+    AdminClient clientOf(String other) {
+        ServerOptions options = new ServerOptions();
+        options.server = other;
+        options.token = token;
+        options.user = user;
+        options.ca = ca;
+        options.timeoutSeconds = timeoutSeconds;
+        return options.client();
+    }
+
     /// Explicit options override saved values. A saved token is sent only to its own server.
     private SavedServer resolve() {
         String given = server == null ? "" : server.strip();

@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
     SetZnodeCommand.class,
     DeleteZnodeCommand.class,
     PrintZnodeTreeCommand.class,
+    CopyZnodesCommand.class,
     ImportZnodesCommand.class
 })
 final class ZnodeCli {

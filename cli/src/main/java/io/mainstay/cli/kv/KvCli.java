@@ -69,6 +69,7 @@ public final class KvCli extends CommandGroup {
                 KEYS.delete("Deletes a key.", "kv delete --store consul config/shop/currency")
                         .query(STORE),
                 Subcommand.of(KvLeaseCli.class),
+                Subcommand.of(CopyKeysCommand.class),
                 Subcommand.of(ImportEtcdCommand.class),
                 Subcommand.of(ImportConsulCommand.class));
     }

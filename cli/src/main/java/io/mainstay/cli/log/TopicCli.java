@@ -41,6 +41,7 @@ public final class TopicCli extends CommandGroup {
                 Subcommand.of(TailRecordsCommand.class),
                 Subcommand.of(CreateTopicCommand.class),
                 Subcommand.of(UpdateTopicCommand.class),
+                Subcommand.of(CopyTopicCommand.class),
                 TOPIC.delete("Deletes a topic with all its records.", "topic delete orders --yes")
                         .confirming("This deletes topic {name} with all its records."));
     }

@@ -38,7 +38,8 @@ public final class QueueCli extends CommandGroup {
                         .flag("--if-unused", "ifUnused", "Only if it has no consumers.")
                         .confirming("This deletes queue {name} and its messages."),
                 Subcommand.of(PurgeQueueCommand.class),
-                Subcommand.of(MoveMessagesCommand.class));
+                Subcommand.of(MoveMessagesCommand.class),
+                Subcommand.of(CopyQueueCommand.class));
     }
 
     private static Subcommand create() {

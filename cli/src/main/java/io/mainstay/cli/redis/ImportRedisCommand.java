@@ -91,6 +91,12 @@ final class ImportRedisCommand extends AdminCommand {
     private boolean merge;
 
     @Option(
+            names = "--skip-existing",
+            description =
+                    "Imports into databases that have keys, while applications use them. Existing keys stay unchanged, and each new key appears atomically.")
+    private boolean skipExisting;
+
+    @Option(
             names = "--allow-writers",
             description =
                     "Accepts writes to the source during the import. The result may be inconsistent: use it for trial runs and caches.")
@@ -106,6 +112,10 @@ final class ImportRedisCommand extends AdminCommand {
                 parts.matches(),
                 ExitCode.USAGE,
                 "the source must be HOST:PORT or rediss://HOST:PORT, without a password or a database");
+        require(
+                !merge || !skipExisting,
+                ExitCode.USAGE,
+                "--merge and --skip-existing are mutually exclusive");
         try (Socket socket = new Socket()) {
             int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
             RedisSourceConnection source =
@@ -121,12 +131,19 @@ final class ImportRedisCommand extends AdminCommand {
             throw new CliException(e.exitCode(), outcome + ": " + e.getMessage(), e);
         }
         report.warnings.forEach(warning -> warnOrConfirm(true, warning));
-        String summary = "copied " + QuantityFormatter.plural(report.copiedKeys, "key");
+        String summary =
+                "copied "
+                        + QuantityFormatter.plural(report.copiedKeys, "key")
+                        + (skipExisting ? "; kept " + report.keptKeys + " existing" : "");
         require(
                 report.failedKeys == 0,
                 ExitCode.FAILED,
                 summary + ", but could not copy " + report.failedKeys + ":" + report.failures);
-        printResult(Map.of("copied", report.copiedKeys), summary);
+        printResult(
+                skipExisting
+                        ? Map.of("copied", report.copiedKeys, "kept", report.keptKeys)
+                        : Map.of("copied", report.copiedKeys),
+                summary);
         return ExitCode.OK;
     }
 
@@ -157,15 +174,17 @@ final class ImportRedisCommand extends AdminCommand {
                         (from, to) -> {
                             RedisImportTarget target = new RedisImportTarget(client, to);
                             require(
-                                    merge || target.initialKeys() == 0,
+                                    merge || skipExisting || target.initialKeys() == 0,
                                     ExitCode.CONFLICT,
                                     "database "
                                             + to
-                                            + " already has keys. Pass --merge to overwrite those with the same name");
+                                            + " already has keys. Pass --merge to overwrite those with the same name, or --skip-existing to keep them");
                             targets.put(from, target);
                         });
         outcome =
-                "the import is incomplete; run it again with --merge before you start applications";
+                skipExisting
+                        ? "the import is incomplete; run it again"
+                        : "the import is incomplete; run it again with --merge before you start applications";
         targets.forEach(
                 (from, target) -> {
                     source.call("SELECT", from).check();
@@ -173,7 +192,8 @@ final class ImportRedisCommand extends AdminCommand {
                                     source,
                                     target,
                                     report,
-                                    FIELD_TTLS.matcher(info.getOrDefault("db" + from, "")).find())
+                                    FIELD_TTLS.matcher(info.getOrDefault("db" + from, "")).find(),
+                                    skipExisting)
                             .copy(utf8(pattern));
                 });
         targets.values().forEach(RedisImportTarget::checkEvictions);
@@ -187,7 +207,7 @@ final class ImportRedisCommand extends AdminCommand {
         require(
                 !merge || !info.containsKey("mainstay_version"),
                 ExitCode.USAGE,
-                "the source is a Mainstay node, which --merge does not support");
+                "the source is a Mainstay node, which --merge does not support; use --skip-existing");
         require(
                 !info.containsKey("sentinel_masters"),
                 ExitCode.USAGE,

@@ -16,14 +16,17 @@ import java.util.function.Consumer;
 /// the target is compared with that in the source.
 ///
 /// @param hasFieldTtls whether the source reports hashes whose fields expire
+/// @param skipsExisting whether to build each key under a temporary name, and copy it to its own only if that is free
 record RedisDatabaseCopier(
         RedisSourceConnection source,
         RedisImportTarget target,
         RedisImportReport report,
-        boolean hasFieldTtls) {
+        boolean hasFieldTtls,
+        boolean skipsExisting) {
 
     static final int PAGE_SIZE = 100;
     private static final int PAGE_BYTES = 128 << 10;
+    private static final String TEMPORARY_SUFFIX = ":mainstay-import";
     private static final Map<String, String> LENGTH_COMMANDS =
             Map.of(
                     "string", "STRLEN", "hash", "HLEN", "set", "SCARD", "list", "LLEN", "zset",
@@ -31,8 +34,8 @@ record RedisDatabaseCopier(
 
     /// @param deadlineMs in the target's time; 0 without a TTL
     private record Key(String name, String type, long deadlineMs) {
-        List<?> readLength() {
-            return List.of(Objects.requireNonNull(LENGTH_COMMANDS.get(type)), name);
+        List<?> readLength(String ofName) {
+            return List.of(Objects.requireNonNull(LENGTH_COMMANDS.get(type)), ofName);
         }
 
         List<?> readPage(String cursor) {
@@ -56,6 +59,7 @@ record RedisDatabaseCopier(
     }
 
     void copy(String pattern) {
+        List<Key> complete = new ArrayList<>();
         List<Key> incomplete = new ArrayList<>();
         String cursor = "0";
         do {
@@ -64,15 +68,21 @@ record RedisDatabaseCopier(
             cursor = page.getFirst().text();
             List<Key> keys = describe(page.getLast().texts());
             List<List<?>> reads = new ArrayList<>();
-            keys.forEach(key -> Collections.addAll(reads, key.readLength(), key.readPage("0")));
+            keys.forEach(
+                    key ->
+                            Collections.addAll(
+                                    reads, key.readLength(key.name()), key.readPage("0")));
             Iterator<RedisSourceReply> replies = source.pipeline(reads).iterator();
             for (Key key : keys) {
-                copyKey(key, replies.next().number(), replies.next(), incomplete);
+                copyKey(key, replies.next().number(), replies.next(), complete, incomplete);
+            }
+            if (skipsExisting) {
+                publish(complete);
             }
         } while (!cursor.equals("0"));
         target.flush();
         for (Key key : incomplete) {
-            target.add("DEL", key.name());
+            target.add("DEL", writtenName(key));
             // Otherwise it has just expired.
             if (source.call("EXISTS", key.name()).number() > 0) {
                 report.fail(key.name(), "it changed while it was copied");
@@ -102,44 +112,75 @@ record RedisDatabaseCopier(
         return keys;
     }
 
-    private void copyKey(Key key, long length, RedisSourceReply firstPage, List<Key> incomplete) {
+    private void copyKey(
+            Key key,
+            long length,
+            RedisSourceReply firstPage,
+            List<Key> complete,
+            List<Key> incomplete) {
         // A key that has expired reads like an empty string or stream.
         if (length == 0 && source.call("EXISTS", key.name()).number() == 0) {
             return;
         }
+        String written = writtenName(key);
         boolean isStarted = false;
         try {
-            target.add("DEL", key.name());
+            target.add("DEL", written);
             isStarted = true;
             for (String cursor = write(key, "0", firstPage); !cursor.equals("0"); ) {
                 cursor = write(key, cursor, source.call(key.readPage(cursor).toArray()));
             }
             if (key.type().equals("stream")) {
-                new RedisStreamStateCopier(source, target, report, key.name()).copy();
+                new RedisStreamStateCopier(source, target, report, key.name(), written).copy();
             }
             target.add(
-                    key.readLength(),
+                    key.readLength(written),
                     copied -> {
-                        if (copied == length) {
-                            report.copiedKeys++;
-                        } else {
+                        if (copied != length) {
                             incomplete.add(key);
+                        } else if (skipsExisting) {
+                            complete.add(key);
+                        } else {
+                            report.copiedKeys++;
                         }
                     });
             if (key.deadlineMs() != 0) {
-                target.add("PEXPIREAT", key.name(), key.deadlineMs());
+                target.add("PEXPIREAT", written, key.deadlineMs());
             }
         } catch (UnsupportedKeyException e) {
             report.fail(key.name(), e.getMessage());
             if (isStarted) {
-                target.add("DEL", key.name());
+                target.add("DEL", written);
             }
         }
     }
 
+    /// A temporary name has the key's hash slot, unless the key has a brace but no hash tag.
+    private String writtenName(Key key) {
+        if (!skipsExisting) {
+            return key.name();
+        }
+        return (key.name().contains("}") ? key.name() : "{" + key.name() + "}") + TEMPORARY_SUFFIX;
+    }
+
+    /// Gives verified keys their names. Unlike `RENAMENX`, `COPY` accepts a key that has just expired.
+    private void publish(List<Key> complete) {
+        target.flush();
+        for (Key key : complete) {
+            target.add(
+                    List.of("COPY", writtenName(key), key.name()),
+                    copied -> {
+                        report.copiedKeys += copied;
+                        report.keptKeys -= copied;
+                    });
+            target.add(List.of("DEL", writtenName(key)), existed -> report.keptKeys += existed);
+        }
+        complete.clear();
+    }
+
     /// Writes a page, and returns the cursor of the next one, or `0` after the last.
     private String write(Key key, String cursor, RedisSourceReply page) {
-        String name = key.name();
+        String name = writtenName(key);
         switch (key.type()) {
             case "string" -> {
                 target.add("APPEND", name, page.text());
@@ -154,7 +195,7 @@ record RedisDatabaseCopier(
                 return advance(cursor, page.items().size() / 2, PAGE_SIZE);
             }
             case "hash" -> {
-                rejectFieldTtls(name, page.items().getLast());
+                rejectFieldTtls(key.name(), page.items().getLast());
                 forEachPair(
                         page.items().getLast(),
                         (field, value) -> target.add("HSET", name, field, value));

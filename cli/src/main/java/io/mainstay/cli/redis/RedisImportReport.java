@@ -17,6 +17,7 @@ final class RedisImportReport {
     final Set<String> warnings = new TreeSet<>();
     final StringBuilder failures = new StringBuilder();
     long copiedKeys;
+    long keptKeys;
     long failedKeys;
 
     void fail(String key, @Nullable String reason) {

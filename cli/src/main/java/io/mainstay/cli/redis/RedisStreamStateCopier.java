@@ -6,23 +6,26 @@ import java.util.List;
 
 /// Copies what a stream has besides its entries: its last id, consumer groups, consumers and pending
 /// entries. The counters that Redis 7 added are copied if the source has them.
+///
+/// @param targetKey the name of the stream in the target
 record RedisStreamStateCopier(
         RedisSourceConnection source,
         RedisImportTarget target,
         RedisImportReport report,
-        String key) {
+        String key,
+        String targetKey) {
 
     void copy() {
         RedisSourceReply stream = source.call("XINFO", "STREAM", key);
         if (stream.isError() && source.call("EXISTS", key).number() == 0) {
-            target.add("DEL", key);
+            target.add("DEL", targetKey);
             return;
         }
         // Creates the stream if it has no entries.
-        target.add("XGROUP", "CREATE", key, "import", "0", "MKSTREAM");
-        target.add("XGROUP", "DESTROY", key, "import");
+        target.add("XGROUP", "CREATE", targetKey, "import", "0", "MKSTREAM");
+        target.add("XGROUP", "DESTROY", targetKey, "import");
         List<String> command =
-                new ArrayList<>(List.of("XSETID", key, stream.field("last-generated-id")));
+                new ArrayList<>(List.of("XSETID", targetKey, stream.field("last-generated-id")));
         addOption(command, "ENTRIESADDED", stream.field("entries-added"));
         addOption(command, "MAXDELETEDID", stream.field("max-deleted-entry-id"));
         target.add(command.toArray());
@@ -33,11 +36,16 @@ record RedisStreamStateCopier(
         String group = info.field("name");
         List<String> command =
                 new ArrayList<>(
-                        List.of("XGROUP", "CREATE", key, group, info.field("last-delivered-id")));
+                        List.of(
+                                "XGROUP",
+                                "CREATE",
+                                targetKey,
+                                group,
+                                info.field("last-delivered-id")));
         addOption(command, "ENTRIESREAD", info.field("entries-read"));
         target.add(command.toArray());
         for (RedisSourceReply consumer : source.call("XINFO", "CONSUMERS", key, group).items()) {
-            target.add("XGROUP", "CREATECONSUMER", key, group, consumer.field("name"));
+            target.add("XGROUP", "CREATECONSUMER", targetKey, group, consumer.field("name"));
         }
         String cursor = "0";
         do {
@@ -56,7 +64,7 @@ record RedisStreamStateCopier(
         target.add(
                 List.of(
                         "XCLAIM",
-                        key,
+                        targetKey,
                         group,
                         consumer,
                         0,

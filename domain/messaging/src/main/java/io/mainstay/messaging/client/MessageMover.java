@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -145,7 +146,8 @@ final class MessageMover {
         List<PendingSettlement> acks = new ArrayList<>();
         for (Delivery delivery : batch) {
             publishes.add(
-                    new Transaction.PendingPublish(copy(delivery.message()), List.of(target)));
+                    new Transaction.PendingPublish(
+                            copy(delivery.message(), null), List.of(target)));
             acks.add(new PendingSettlement(source, null, delivery.sequence(), Settlement.ACK));
         }
         session.commit(new Transaction(publishes, acks), this::onCommitted);
@@ -153,7 +155,7 @@ final class MessageMover {
 
     /// Copies the message unchanged. It is published only to the target queue, not routed through
     /// its exchange.
-    private static ComposedMessage copy(StoredMessage message) {
+    static ComposedMessage copy(StoredMessage message, @Nullable PublishId id) {
         MessageProperties properties = message.decodeProperties();
         byte[] body = new byte[message.bodyBytes()];
         message.body().get(body);
@@ -163,7 +165,7 @@ final class MessageMover {
                 properties,
                 body,
                 ttlMs(properties.expiration()),
-                null);
+                id);
     }
 
     /// Returns the message's TTL, which restarts in the target queue.

@@ -2,6 +2,7 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.MessagingProtocol;
@@ -166,6 +167,22 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
             QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
         QueueSession session = open();
         session.delete(queue, ifUnused, ifEmpty, closing(session, done));
+    }
+
+    /// See [QueueExporter].
+    public QueueExporter export(QueueView queue, QueueExporter.Sink sink) {
+        QueueExporter exporter = new QueueExporter(open(), sink);
+        exporter.start(queue);
+        return exporter;
+    }
+
+    /// See [QueueImporter].
+    public void importAll(
+            QueueView queue,
+            List<ComposedMessage> messages,
+            Consumer<QueueImporter.Imported> done) {
+        QueueSession session = open();
+        new QueueImporter(session, queue, closing(session, done)).start(messages);
     }
 
     /// @param ready the messages that were ready at the start

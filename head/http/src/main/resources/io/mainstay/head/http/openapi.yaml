@@ -2223,7 +2223,7 @@ paths:
                     type: object
                     required: [name]
                     properties:
-                      name: { type: string, enum: [DEL, APPEND, HSET, SADD, RPUSH, ZADD, XADD, XSETID, XGROUP, XCLAIM, PEXPIREAT, DBSIZE, STRLEN, HLEN, SCARD, LLEN, ZCARD, XLEN] }
+                      name: { type: string, enum: [DEL, COPY, APPEND, HSET, SADD, RPUSH, ZADD, XADD, XSETID, XGROUP, XCLAIM, PEXPIREAT, DBSIZE, STRLEN, HLEN, SCARD, LLEN, ZCARD, XLEN] }
                       arguments: { type: array, items: { type: string, contentEncoding: base64 } }
       responses:
         "200":
@@ -3021,6 +3021,32 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "409": { description: "The group has active consumers, or is new and would exceed the namespace's quota." }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [messaging]
+      operationId: initializeGroupOffsets
+      summary: Commits a consumer group's offsets in the partitions where it has none, and keeps the others. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [offsets]
+              properties:
+                offsets:
+                  type: array
+                  maxItems: 1000
+                  items: { type: object, required: [partition, offset], properties: { partition: { type: integer }, offset: { type: integer, format: int64 } } }
+      responses:
+        "200":
+          description: The `partitions`, each with its old and new offset.
+          content: { application/json: { schema: { $ref: "#/components/schemas/OffsetReset" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { description: "Kafka members of the group consume the topic, or the group is new and would exceed the namespace's quota." }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/exchanges:
     parameters:
@@ -3844,6 +3870,46 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/queues/{queue}/export:
+    parameters:
+      - $ref: "#/components/parameters/Queue"
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: exportMessages
+      summary: Streams the ready and unacked messages of a queue without consuming them, for `mainstay queue copy`. Requires the ADMIN role.
+      responses:
+        "200":
+          description: The queue's id (8 bytes), then a frame for each message with its length (4), its sequence number (8) and the stored message. The export is complete only if it ends with the length -1.
+          content: { application/octet-stream: { schema: { type: string, format: binary } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/queues/{queue}/import:
+    parameters:
+      - $ref: "#/components/parameters/Queue"
+      - $ref: "#/components/parameters/Vhost"
+    post:
+      tags: [messaging]
+      operationId: importMessages
+      summary: Appends up to 1,000 frames of an export in one transaction, as far as the queue's limits allow. Requires the ADMIN role.
+      parameters:
+        - { name: publisher, in: query, required: true, description: The name under which the queue deduplicates the sequence numbers., schema: { type: string } }
+      requestBody:
+        required: true
+        content: { application/octet-stream: { schema: { type: string, format: binary } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ImportedMessages" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/publish:
     parameters:
@@ -6916,6 +6982,14 @@ components:
         unrouted: { type: integer, description: Messages that were routed to no queue. }
         refused: { type: integer, description: Messages that a full queue rejected. }
         unknown: { type: integer, description: Messages that may have been stored. Sending them again can create duplicates. }
+    ImportedMessages:
+      description: The result of importing messages.
+      type: object
+      required: [accepted, duplicates, stopped]
+      properties:
+        accepted: { type: integer, description: "Number of leading messages that the queue has stored, now or earlier." }
+        duplicates: { type: integer, description: Those among them that it had stored earlier. }
+        stopped: { type: string, description: Why no message was accepted; otherwise empty. }
     Moved:
       description: The result of moving messages.
       type: object
@@ -7528,6 +7602,7 @@ components:
         modRevision: { type: integer, format: int64 }
         version: { type: integer, format: int64 }
         lease: { type: string, description: "The id of its lease or session." }
+        flags: { type: integer, format: int64, description: "Consul's flags, unless they are 0." }
     KvKeys:
       description: One page of keys.
       type: object
@@ -7543,6 +7618,8 @@ components:
       required: [value]
       properties:
         value: { type: string }
+        encoding: { type: string, default: utf8, description: "`utf8` or `base64`." }
+        flags: { type: integer, format: int64, default: 0, description: "Consul's flags; only with `If-None-Match: *`." }
     KvLease:
       description: A lease of etcd or a session of Consul.
       type: object

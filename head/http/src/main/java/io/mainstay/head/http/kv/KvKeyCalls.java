@@ -6,10 +6,13 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ByteText;
 import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.kv.api.ConsulOperation;
+import io.mainstay.kv.api.ConsulOutcome;
 import io.mainstay.kv.api.KvCompare;
 import io.mainstay.kv.api.KvEntry;
 import io.mainstay.kv.api.KvOperation;
 import io.mainstay.kv.api.KvOutcome;
+import io.mainstay.kv.api.KvProtocol;
 import io.mainstay.kv.api.KvRange;
 import io.mainstay.kv.api.KvStore;
 import io.mainstay.kv.api.KvView;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -86,11 +90,17 @@ final class KvKeyCalls {
                 KvRoutes.MAX_BODY_BYTES,
                 body -> {
                     String text = body.string("value");
+                    String encoding = body.string("encoding", "utf8");
+                    long flags = body.longValue("flags", Long.MIN_VALUE, Long.MAX_VALUE, 0);
                     body.rejectUnknownFields();
                     if (text == null) {
                         throw new BadRequestException("value", "value is missing", "a string");
                     }
-                    byte[] value = text.getBytes(StandardCharsets.UTF_8);
+                    byte[] value = decode(text, encoding);
+                    if (flags != 0) {
+                        createWithFlags(request, store, value, flags);
+                        return;
+                    }
                     // An edit must not detach a key from its lease, or a lock would never be
                     // released.
                     KvOperation put =
@@ -100,6 +110,52 @@ final class KvKeyCalls {
                                     List.of(new KvOperation.Put(key, value, 0, false, true)));
                     write(request, store, "put", put, _ -> request.respond(200, new EmptyJson()));
                 });
+    }
+
+    private static byte[] decode(String text, String encoding) throws BadRequestException {
+        try {
+            return switch (encoding) {
+                case "utf8" -> text.getBytes(StandardCharsets.UTF_8);
+                case "base64" -> Base64.getDecoder().decode(text);
+                default ->
+                        throw new BadRequestException(
+                                "encoding",
+                                "encoding has an invalid value: '" + encoding + "'",
+                                "utf8, base64");
+            };
+        } catch (IllegalArgumentException invalid) {
+            throw new BadRequestException("value", "value is not base64", "");
+        }
+    }
+
+    private static void createWithFlags(
+            AdminRequest request, KvStore store, byte[] value, long flags)
+            throws BadRequestException {
+        if (store.id().protocol() != KvProtocol.CONSUL || !request.isCreateOnly()) {
+            throw new BadRequestException(
+                    "flags",
+                    "only a new key of Consul can get flags",
+                    "store=consul with If-None-Match: *");
+        }
+        String subject = describe(request, store);
+        Consumer<Result<ConsulOutcome>> done =
+                request.audited(
+                        "put " + subject,
+                        result ->
+                                request.respondTo(
+                                        result, _ -> request.respond(200, new EmptyJson())));
+        store.transact(
+                List.of(
+                        new ConsulOperation(
+                                ConsulOperation.Verb.CAS, keyOf(request), value, flags, 0, 0)),
+                result ->
+                        done.accept(
+                                result.flatMap(
+                                        outcome ->
+                                                outcome.succeeded()
+                                                        ? result
+                                                        : new WriteCondition.IfAbsent()
+                                                                .rejection(subject))));
     }
 
     static void delete(AdminRequest request, KvStore store) throws BadRequestException {

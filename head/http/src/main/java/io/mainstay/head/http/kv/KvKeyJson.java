@@ -21,7 +21,8 @@ record KvKeyJson(
         long createRevision,
         long modRevision,
         long version,
-        @Nullable String lease) {
+        @Nullable String lease,
+        @Nullable Long flags) {
     static KvKeyJson of(KvEntry entry, int maxValueBytes) {
         byte[] start = Arrays.copyOf(entry.value(), Math.min(entry.value().length, maxValueBytes));
         boolean isTruncated = start.length < entry.value().length;
@@ -35,6 +36,7 @@ record KvKeyJson(
                 entry.createRevision(),
                 entry.modRevision(),
                 entry.version(),
-                entry.lease() == 0 ? null : HexFormat.of().toHexDigits(entry.lease()));
+                entry.lease() == 0 ? null : HexFormat.of().toHexDigits(entry.lease()),
+                entry.flags() == 0 ? null : entry.flags());
     }
 }

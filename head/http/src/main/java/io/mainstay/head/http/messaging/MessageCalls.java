@@ -104,7 +104,7 @@ final class MessageCalls {
         };
     }
 
-    private static MessagingCallSupport.VhostHandler unlessBlocked(
+    static MessagingCallSupport.VhostHandler unlessBlocked(
             UnaryOperator<String> alarm, MessagingCallSupport.VhostHandler publish) {
         return (request, messaging, vhost) -> {
             String reason = alarm.apply(vhost.name());

@@ -27,6 +27,8 @@ public final class MessagingRoutes {
         routes.addAll(new LimitCalls(access).routes(support));
         routes.addAll(new QueueCalls(rates).routes(support));
         routes.addAll(MessageCalls.routes(support, context.get(PublishAlarm.class)::reason));
+        routes.addAll(
+                MessageTransferCalls.routes(support, context.get(PublishAlarm.class)::reason));
         routes.addAll(new ConnectionCalls(rates).routes(support));
         routes.addAll(new MqttCalls(() -> context.get(MqttAdmin.class)).routes(support));
         routes.addAll(DurableSubscriptionCalls.routes(support));

@@ -20,7 +20,7 @@ final class RedisImportCall {
     private static final int MAX_COMMANDS = 10_000;
     private static final List<String> ALLOWED =
             List.of(
-                    "DEL APPEND HSET SADD RPUSH ZADD XADD XSETID XGROUP XCLAIM PEXPIREAT DBSIZE STRLEN HLEN SCARD LLEN ZCARD XLEN"
+                    "DEL COPY APPEND HSET SADD RPUSH ZADD XADD XSETID XGROUP XCLAIM PEXPIREAT DBSIZE STRLEN HLEN SCARD LLEN ZCARD XLEN"
                             .split(" "));
 
     private RedisImportCall() {}

@@ -8,12 +8,14 @@ import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupLag;
+import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.GroupAdmission;
 import io.mainstay.topics.namespace.TopicNamespace;
@@ -24,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -37,6 +41,8 @@ final class ConsumerGroupAdminCalls {
     private static final String GROUPS = "/api/v1/messaging/groups";
     private static final String GROUP = GROUPS + "/{group}";
     private static final String GROUP_OFFSETS = GROUP + "/topics/{topic}";
+
+    private static final int MAX_INITIAL_OFFSETS = 1_000;
 
     private ConsumerGroupAdminCalls() {}
 
@@ -68,6 +74,14 @@ final class ConsumerGroupAdminCalls {
                         namespaces,
                         (request, namespace) ->
                                 resetOffsets(request, namespace, context.find(Broker.class))),
+                TopicRouteFactory.route(
+                        HttpMethod.POST,
+                        GROUP_OFFSETS,
+                        Action.OPERATE,
+                        ResourceType.CONSUMER_GROUP,
+                        ResponseType.of(OffsetResetJson.class),
+                        namespaces,
+                        ConsumerGroupAdminCalls::initializeOffsets),
                 TopicRouteFactory.route(
                         HttpMethod.DELETE,
                         GROUP,
@@ -205,6 +219,94 @@ final class ConsumerGroupAdminCalls {
                                         }
                                     }));
                 });
+    }
+
+    /// Commits offsets for the partitions in which the group has none.
+    private static void initializeOffsets(AdminRequest request, TopicNamespace namespace) {
+        String group = request.pathParam(0);
+        if (!new KafkaAclGuard(namespace.acls())
+                .authorizeCommit(request, group, request.pathParam(1))) {
+            return;
+        }
+        request.readBody(
+                TopicRouteFactory.BODY_BYTES,
+                body -> {
+                    TopicView topic = namespace.store().topics().topic(request.pathParam(1));
+                    if (topic == null) {
+                        request.respondError(
+                                404,
+                                "no-topic",
+                                "topic not found: '" + request.pathParam(1) + "'",
+                                "");
+                        return;
+                    }
+                    Map<Integer, Long> offsets = new TreeMap<>();
+                    for (JsonRequestBody item : body.objects("offsets", MAX_INITIAL_OFFSETS)) {
+                        offsets.put(
+                                (int) item.longValue("partition", 0, topic.partitions() - 1),
+                                item.longValue("offset", 0, Long.MAX_VALUE));
+                        item.rejectUnknownFields();
+                    }
+                    body.rejectUnknownFields();
+                    if (offsets.isEmpty()) {
+                        throw new BadRequestException(
+                                "offsets", "offsets is empty", "at least one");
+                    }
+                    withinQuota(
+                            request,
+                            namespace,
+                            group,
+                            () ->
+                                    respond(
+                                            request,
+                                            commitMissing(namespace, group, topic, offsets),
+                                            request.onLoop(
+                                                    outcome ->
+                                                            onOffsetsReset(
+                                                                    request, topic, outcome,
+                                                                    false))));
+                });
+    }
+
+    private static CompletableFuture<ConsumerGroupAdmin.ResetOutcome> commitMissing(
+            TopicNamespace namespace, String group, TopicView topic, Map<Integer, Long> offsets) {
+        return namespace
+                .groupAdmin()
+                .describe(group)
+                .thenCompose(
+                        before -> {
+                            Map<Integer, Long> present = new HashMap<>();
+                            before.offsets().stream()
+                                    .filter(each -> each.topic().equals(topic.name()))
+                                    .forEach(each -> present.put(each.partition(), each.offset()));
+                            List<ConsumerGroupAdmin.OffsetChange> changes = new ArrayList<>();
+                            List<GroupOffsetStore.Commit> commits = new ArrayList<>();
+                            offsets.forEach(
+                                    (partition, offset) -> {
+                                        changes.add(
+                                                new ConsumerGroupAdmin.OffsetChange(
+                                                        partition,
+                                                        present.getOrDefault(
+                                                                partition, GroupOffsetStore.NONE),
+                                                        present.getOrDefault(partition, offset)));
+                                        if (!present.containsKey(partition)) {
+                                            commits.add(
+                                                    GroupOffsetStore.Commit.ofStart(
+                                                            topic.partitionId(partition), offset));
+                                        }
+                                    });
+                            CompletableFuture<String> failure =
+                                    commits.isEmpty()
+                                            ? CompletableFuture.completedFuture("")
+                                            : namespace.groupOffsets().commit(group, commits);
+                            return failure.thenApply(
+                                    error ->
+                                            error.isEmpty()
+                                                    ? new ConsumerGroupAdmin.ResetOutcome.Done(
+                                                            changes)
+                                                    : new ConsumerGroupAdmin.ResetOutcome.Rejected(
+                                                            error));
+                        });
     }
 
     private static ConsumerGroupAdmin.ResetOutcome runningConsumers(String group) {
