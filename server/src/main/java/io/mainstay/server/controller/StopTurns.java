@@ -97,8 +97,14 @@ public final class StopTurns {
                         now ->
                                 now.canStop(rpc.transport().self())
                                         ? announce()
-                                        : CompletableFuture.completedFuture(
-                                                now.names().size() == 1));
+                                        : CompletableFuture.completedFuture(needsNoTurn(now)));
+    }
+
+    /// A node that is partitioned from most others cannot get a turn. It serves no clients either, and
+    /// the others may be waiting for its replacement.
+    private boolean needsNoTurn(ClusterStatusSnapshot now) {
+        int nodes = now.names().size();
+        return nodes == 1 || (2 * now.reports().size() <= nodes && !isReady.getAsBoolean());
     }
 
     /// Completes with the ids of the responding nodes that have a turn.

@@ -77,6 +77,16 @@ class StopTurnsSimulationTest {
     }
 
     @Test
+    void isolatedNodeStopsOnceItServesNoClients() {
+        StopTurns isolated = start(1);
+        assertThat(getsTurn(isolated)).isFalse();
+
+        starting.add(1);
+
+        assertThat(getsTurn(isolated)).isTrue();
+    }
+
+    @Test
     void mayStopNamesTheNodeThatHasTheTurn() {
         List<StopTurns> nodes = NODES.stream().map(this::start).toList();
         assertThat(await(nodes.get(2).holders())).isEmpty();
