@@ -22,6 +22,11 @@ public interface ObjectStore {
     /// Returns the keys that start with `prefix`, sorted.
     List<String> list(String prefix) throws IOException;
 
+    /// Like [#list], for the keys that sort after `after`.
+    default List<String> listAfter(String prefix, String after) throws IOException {
+        return list(prefix).stream().filter(key -> key.compareTo(after) > 0).toList();
+    }
+
     /// The store would reject the same request again.
     final class RejectedException extends IOException {
         private static final long serialVersionUID = 1;

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.controller;
 
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Creates and deletes this node's replicas of data groups as the intent says, and reports new ones
@@ -28,6 +30,8 @@ import java.util.function.Predicate;
 final class ReplicaReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconciler.class);
 
+    private static final long MAX_HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final PlacementContext context;
     private final RaftGroups groups;
     private final int self;
@@ -38,6 +42,11 @@ final class ReplicaReconciler {
 
     /// The version for which each group's replica was last reported. It may be a voter by now.
     private final Map<Integer, Long> reported = new HashMap<>();
+
+    /// An obsolete replica's log end, and the time after which it is deleted even if that is held.
+    private record HeldLog(long end, long deadlineNanos) {}
+
+    private final Map<Integer, HeldLog> heldLogs = new HashMap<>();
 
     private String loggedFailure = "";
 
@@ -142,7 +151,21 @@ final class ReplicaReconciler {
                 ids.add(replica.id());
             }
         }
+        heldLogs.keySet().retainAll(ids);
+        ids.removeIf(this::hasHeldLog);
         return ids;
+    }
+
+    /// Whether the archive may still need entries that the new replica got only as a snapshot.
+    private boolean hasHeldLog(int group) {
+        if (!(groups.findLog(group) instanceof JournalRaftLog log)) {
+            return false;
+        }
+        long now = context.clock.nanoTime();
+        HeldLog held =
+                heldLogs.computeIfAbsent(
+                        group, _ -> new HeldLog(log.committedEnd(), now + MAX_HOLD_NANOS));
+        return groups.heldFrom(group) < held.end && now - held.deadlineNanos < 0;
     }
 
     private boolean isObsolete(DataGroup group, RaftGroup replica) {

@@ -310,6 +310,23 @@ public record NodeIdentity(
         return format < FORMAT ? this : withDataReplicas(initialGroups, replicas);
     }
 
+    /// Returns the identity of a directory that has joined this cluster as another node, with the
+    /// given groups.
+    public NodeIdentity joinedAs(
+            int node, String directory, int initialGroups, Collection<Integer> groups) {
+        NodeIdentity other =
+                new NodeIdentity(
+                                FORMAT,
+                                node,
+                                0,
+                                serviceGroups,
+                                clusterId,
+                                Uuid.fromString(directory),
+                                true)
+                        .hosting(initialGroups, groups);
+        return groups.contains(GroupKind.KEYSPACE.id(1)) ? other.withKeyspace() : other;
+    }
+
     /// Returns the raft groups with a replica in this directory, ordered by id.
     public List<GroupInfo> groups(boolean scratch) {
         List<GroupInfo> groups = new ArrayList<>();

@@ -25,6 +25,9 @@ public enum Feature {
     /// In a new cluster, the Nacos namespace `default` is not an alias of `public`.
     SEPARATE_NACOS_DEFAULT(FormatLevel.V0_5),
 
+    /// Every node uploads its logs to the archive.
+    LOG_ARCHIVE(FormatLevel.V0_5),
+
     /// Every node can keep the gateway's rate limits for the cluster.
     SHARED_RATE_LIMITS(FormatLevel.V0_5),
 

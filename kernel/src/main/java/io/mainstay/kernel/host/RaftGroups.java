@@ -23,6 +23,7 @@ import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.engine.RaftSchedulerPool;
 import io.mainstay.kernel.group.engine.ReplicaChanger;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.transport.PeerLink;
@@ -46,6 +47,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 
 /// Opens, runs and administers all raft groups of this node, which share one journal. A
@@ -228,6 +230,33 @@ public final class RaftGroups implements AutoCloseable {
     /// @throws IOException if a replica change is in progress
     public Closeable pinFiles() throws IOException {
         return schedulers.pinFiles();
+    }
+
+    /// Keeps each group's log from an offset on, even if a snapshot covers it.
+    ///
+    /// @param byGroup called on the driver thread; `Long.MAX_VALUE` holds nothing
+    public void holdLogs(IntToLongFunction byGroup) {
+        wiring.heldFrom = byGroup;
+    }
+
+    /// See [#holdLogs].
+    public long heldFrom(int group) {
+        return wiring.heldFrom.applyAsLong(group);
+    }
+
+    /// Stops appending proposals for as long as the node runs, so that it acknowledges no later write.
+    public void freeze() {
+        wiring.isFrozen = true;
+    }
+
+    public boolean isFrozen() {
+        return wiring.isFrozen;
+    }
+
+    /// Returns the log of a replica, for reading on any thread; null if it is absent or fenced.
+    public @Nullable JournalRaftLog findLog(int id) {
+        GroupRunner runner = hosted.find(id);
+        return runner == null || runner.group().isFenced() ? null : runner.group().log();
     }
 
     /// Whether this node is the only voter of all its groups. Otherwise acknowledged writes may not

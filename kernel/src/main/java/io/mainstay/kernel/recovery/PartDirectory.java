@@ -25,7 +25,7 @@ import java.util.Map;
 public record PartDirectory(Platform platform, int segmentBytes) {
 
     /// The raft id under which a part is verified, before it has joined.
-    private static final int PROVISIONAL_NODE = GroupKind.SCRATCH.size();
+    public static final int PROVISIONAL_NODE = GroupKind.SCRATCH.size();
 
     /// Prepares part 1.
     ///

@@ -147,6 +147,11 @@ public record RpcMethod<Q, A>(
         public static final int STORE_SETTINGS = 248;
         public static final int IS_STOPPING = 282;
 
+        public static final int CUT_PAUSE = 290;
+        public static final int ARCHIVE_UPLOAD = 291;
+        public static final int ARCHIVE_PROGRESS = 292;
+        public static final int ARCHIVE_FREEZE = 293;
+
         private Numbers() {}
     }
 }

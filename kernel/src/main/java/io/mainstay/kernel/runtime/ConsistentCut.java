@@ -37,6 +37,16 @@ import java.util.function.Consumer;
 public final class ConsistentCut {
     private static final long MAX_HOLD_MS = 3_000;
 
+    public static final long MAX_PAUSE_MS = 1_000;
+
+    /// The request is the max time of the pause in milliseconds.
+    static final RpcMethod<Long, Mark> PAUSE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.CUT_PAUSE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    FieldCodec.LONG,
+                    FieldCodec.of(Mark.class));
+
     /// The request is true to pause, and false to resume.
     static final RpcMethod<Boolean, Mark> MARK =
             new RpcMethod<>(
@@ -73,6 +83,7 @@ public final class ConsistentCut {
         this.gate = gate;
         this.platform = platform;
         leaders.serve(MARK, ConsistentCut::onMark);
+        leaders.serve(PAUSE, ConsistentCut::onPause);
         rpc.serve(GATE, (_, request, done) -> onGate(request, done));
         runtime.every(ServiceRuntime.TICK, this::expireHolds);
     }
@@ -89,18 +100,29 @@ public final class ConsistentCut {
                         _ -> {
                             var ends =
                                     callGates(nodes, new GateRequest(id, true))
-                                            .thenCompose(_ -> markTwice(groups));
+                                            .thenCompose(_ -> markAgain(groups, mark(groups, true)))
+                                            .thenApply(ConsistentCut::offsets);
                             return after(ends)
                                     .thenCompose(_ -> callGates(nodes, new GateRequest(id, false)))
                                     .thenCompose(_ -> ends);
                         });
     }
 
-    private CompletableFuture<Map<Integer, Long>> markTwice(Collection<Integer> groups) {
-        var paused = mark(groups, true);
+    /// Like [#take], for frequent cuts: it holds no commits, since those across raft groups recover as
+    /// after a crash. Needs [io.mainstay.kernel.group.Feature#LOG_ARCHIVE].
+    ///
+    /// @param maxPauseMs the longest time for which a leader stops appending
+    public CompletableFuture<Map<Integer, Mark>> takeMarks(
+            Collection<Integer> groups, long maxPauseMs) {
+        return mark(groups, false)
+                .thenCompose(_ -> markAgain(groups, gather(groups, PAUSE, maxPauseMs)));
+    }
+
+    private CompletableFuture<Map<Integer, Mark>> markAgain(
+            Collection<Integer> groups, CompletableFuture<Map<Integer, Mark>> paused) {
         return after(paused)
                 .thenCompose(_ -> mark(groups, false))
-                .thenCombine(paused, ConsistentCut::unchangedEnds);
+                .thenCombine(paused, ConsistentCut::requireUnchanged);
     }
 
     /// Succeeds when the step has ended, even with a failure.
@@ -108,9 +130,8 @@ public final class ConsistentCut {
         return step.handle((_, _) -> true);
     }
 
-    private static Map<Integer, Long> unchangedEnds(
+    private static Map<Integer, Mark> requireUnchanged(
             Map<Integer, Mark> resumed, Map<Integer, Mark> paused) {
-        Map<Integer, Long> ends = new TreeMap<>();
         resumed.forEach(
                 (group, mark) -> {
                     if (!mark.equals(paused.get(group))) {
@@ -119,17 +140,27 @@ public final class ConsistentCut {
                                         "Raft group %s changed while writes were paused"
                                                 .formatted(GroupInfo.of(group).name())));
                     }
-                    ends.put(group, mark.endOffset());
                 });
+        return resumed;
+    }
+
+    private static Map<Integer, Long> offsets(Map<Integer, Mark> marks) {
+        Map<Integer, Long> ends = new TreeMap<>();
+        marks.forEach((group, mark) -> ends.put(group, mark.endOffset()));
         return ends;
     }
 
     private CompletableFuture<Map<Integer, Mark>> mark(Collection<Integer> groups, boolean pause) {
+        return gather(groups, MARK, pause);
+    }
+
+    private <Q> CompletableFuture<Map<Integer, Mark>> gather(
+            Collection<Integer> groups, RpcMethod<Q, Mark> method, Q request) {
         CompletableFuture<Map<Integer, Mark>> marks = new CompletableFuture<>();
         leaders.gather(
                 groups,
-                MARK,
-                pause,
+                method,
+                request,
                 responses ->
                         responses
                                 .all()
@@ -166,10 +197,14 @@ public final class ConsistentCut {
         return held;
     }
 
+    private static void onPause(RaftGroup group, long maxMs, Consumer<Result<Mark>> done) {
+        LogMarker.pause(group, maxMs, mark -> done.accept(new Result.Applied<>(mark)));
+    }
+
     private static void onMark(RaftGroup group, boolean pause, Consumer<Result<Mark>> done) {
         Consumer<Mark> respond = mark -> done.accept(new Result.Applied<>(mark));
         if (pause) {
-            LogMarker.pause(group, respond);
+            onPause(group, MAX_PAUSE_MS, done);
         } else {
             LogMarker.resume(group, respond, () -> done.accept(LeaderCalls.notLeader(group.id())));
         }

@@ -384,7 +384,7 @@ class TcpClusterTest {
         ClusterNode leader = leader();
         apply(leader, 1);
         CompletableFuture<LogMarker.Mark> paused = new CompletableFuture<>();
-        LogMarker.pause(leader.groups.group(1), paused::complete);
+        LogMarker.pause(leader.groups.group(1), 1_000, paused::complete);
         long end = paused.get().endOffset();
 
         apply(leader, 1);

@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 
 /// Gives each ticket the next position, starting at 1. A ticket that is applied twice fails the
 /// simulation.
-final class TicketMachine extends SmallMachine<Long, Long> {
+public final class TicketMachine extends SmallMachine<Long, Long> {
 
-    static final Codec<Long> NUMBER = FieldCodec.LONG;
+    public static final Codec<Long> NUMBER = FieldCodec.LONG;
 
     /// Returns the last position.
     static final Query<TicketMachine, Boolean, Long> LAST =
@@ -25,14 +25,14 @@ final class TicketMachine extends SmallMachine<Long, Long> {
     private final List<Long> tickets = new ArrayList<>();
     private volatile long last;
 
-    List<Long> tickets() {
+    public List<Long> tickets() {
         return tickets;
     }
 
     private final BiConsumer<Long, Long> onApplied;
 
     /// @param onApplied receives each ticket and its offset
-    TicketMachine(BiConsumer<Long, Long> onApplied) {
+    public TicketMachine(BiConsumer<Long, Long> onApplied) {
         super(MachineId.PROBE, NUMBER);
         this.onApplied = onApplied;
     }

@@ -270,6 +270,11 @@ public final class EngineAccess {
         return (KRaftControlRecordStateMachine) CONTROL_RECORDS.getVolatile(client);
     }
 
+    /// Makes the engine read the voter sets that were appended without it.
+    static void readControlRecords(KafkaRaftClient<?> client) {
+        controlRecords(client).updateState();
+    }
+
     /// Rewinds the engine's control record reader after a truncation. The reader does not notice a
     /// truncation below its position, and would miss a voter set that is written at those offsets
     /// later.

@@ -16,6 +16,7 @@ import io.mainstay.kernel.group.transport.RaftFrame;
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
+import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -441,6 +442,21 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             // The sync thread signals entries that are committed but not synced yet.
             applySignal.markPending();
         }
+    }
+
+    /// Appends batches of the log archive to a replica that is no voter and has no leader. They are
+    /// synced promptly, and applied once they are [committed][#commitArchived].
+    public void appendArchived(List<ByteBuffer> batches) {
+        batches.forEach(group.log::appendUncached);
+        group.journal.flush();
+        syncPosition = group.journal.endOf(group.id);
+        EngineAccess.readControlRecords(client);
+    }
+
+    /// Commits the log of such a replica up to `end`, exclusive.
+    public void commitArchived(long end) {
+        group.log.updateHighWatermark(new LogOffsetMetadata(end));
+        applySignal.markPending();
     }
 
     /// See [LogRetention#onSnapshotWritten].

@@ -271,6 +271,8 @@ public final class GroupRebuilder {
         try {
             storage.log().truncateToLatestSnapshot();
             if (hasLostQuorum()) {
+                // No term of the lost entries may be used again.
+                storage.raiseTerm(RestoredTerm.at(group.clock.wallMs()));
                 storage.appendVoters(
                         InitialVoters.soleVoter(factory.identity(), group.id),
                         group.clock.wallMs());

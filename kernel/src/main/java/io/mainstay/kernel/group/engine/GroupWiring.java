@@ -20,6 +20,7 @@ import io.mainstay.platform.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 
 /// Supplies the peer link, the settings and the replaceable components of a node's raft groups.
 /// Tests override parts of it.
@@ -35,6 +36,12 @@ public class GroupWiring {
 
     /// See [io.mainstay.kernel.host.RaftGroups#setReplicaHints].
     public volatile IntFunction<List<Integer>> replicaHints = _ -> List.of();
+
+    /// See [io.mainstay.kernel.host.RaftGroups#holdLogs].
+    public volatile IntToLongFunction heldFrom = _ -> Long.MAX_VALUE;
+
+    /// See [io.mainstay.kernel.host.RaftGroups#freeze].
+    public volatile boolean isFrozen;
 
     /// See [io.mainstay.kernel.host.RaftGroups#restartRequested].
     public final CompletableFuture<String> restartRequested = new CompletableFuture<>();

@@ -12,9 +12,6 @@ import java.util.function.Consumer;
 /// Reads the end of a leader's log, and can keep it from growing for a moment. See
 /// [io.mainstay.kernel.runtime.ConsistentCut].
 public final class LogMarker {
-    /// Appends resume by themselves after this time.
-    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /// The end of a log in one term.
     @Encoded
     public record Mark(int term, long endOffset) {}
@@ -22,13 +19,16 @@ public final class LogMarker {
     private LogMarker() {}
 
     static boolean isPaused(LocalGroup group) {
-        return group.clock.nanoTime() - group.appendsPausedUntil < 0;
+        return group.clock.nanoTime() - group.appendsPausedUntil < 0
+                || group.scheduler.wiring().isFrozen;
     }
 
     /// Pauses appends, and reads the mark. Proposals wait meanwhile. Does nothing while the replica
     /// is fenced.
-    public static void pause(RaftGroup leader, Consumer<Mark> done) {
-        mark((LocalGroup) leader, MAX_PAUSE_NANOS, done);
+    ///
+    /// @param maxMs the time after which appends resume by themselves
+    public static void pause(RaftGroup leader, long maxMs, Consumer<Mark> done) {
+        mark((LocalGroup) leader, TimeUnit.MILLISECONDS.toNanos(maxMs), done);
     }
 
     /// Reads the mark and resumes appends. Calls `done` once the log is committed up to the mark, and

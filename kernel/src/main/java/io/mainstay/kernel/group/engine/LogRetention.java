@@ -13,12 +13,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 
 /// Completes a group's snapshots, deletes the log that they cover, and releases its journal records.
 /// Confined to the driver thread.
 final class LogRetention {
     private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
+
+    /// A held log keeps its two oldest snapshots, at which it can start, and its two newest.
+    private static final int MAX_SNAPSHOTS = 4;
 
     private final LocalGroup group;
     private final KafkaRaftClient<ByteBuffer> client;
@@ -37,6 +41,10 @@ final class LogRetention {
     /// The end of the journal when the last snapshot was taken.
     private long snapshotAt;
 
+    /// The offset at which the log starts once it is no longer
+    /// [held][io.mainstay.kernel.host.RaftGroups#holdLogs].
+    private long wantedStart;
+
     LogRetention(
             LocalGroup group,
             KafkaRaftClient<ByteBuffer> client,
@@ -50,6 +58,7 @@ final class LogRetention {
 
     void tick() throws IOException {
         finishSnapshots();
+        deleteReleasedLog();
         rewriteIfIdle();
         releasePayloadRecords();
         releaseIfSynced();
@@ -92,11 +101,31 @@ final class LogRetention {
             OffsetAndEpoch from = group.soleVoter ? id : snapshots.previous(id);
             group.snapshotOffset = id.offset();
             snapshotAt = group.journal.end();
-            deleteLogBefore(from);
+            wantedStart = from.offset();
+            deleteLogBefore(allowedStart().orElse(from));
+            snapshots.thinTo(MAX_SNAPSHOTS);
         } catch (IOException e) {
             LOG.warn("Raft group {}: failed to delete an old snapshot", group.name, e);
         } catch (RuntimeException | Error e) {
             group.fence("completing a snapshot", e);
+        }
+    }
+
+    /// Returns the snapshot nearest to [#wantedStart] that the hold allows as the log's start.
+    private Optional<OffsetAndEpoch> allowedStart() {
+        long heldFrom = group.scheduler.wiring().heldFrom.applyAsLong(group.id);
+        long start = Math.max(group.log.startOffset(), Math.min(wantedStart, heldFrom));
+        return snapshots
+                .latestUpTo(start)
+                .or(() -> Optional.of(SnapshotStore.INITIAL).filter(_ -> start < wantedStart));
+    }
+
+    private void deleteReleasedLog() throws IOException {
+        if (wantedStart > group.log.startOffset()
+                && allowedStart().orElse(null) instanceof OffsetAndEpoch start
+                && start.offset() > group.log.startOffset()
+                && start.offset() <= group.log.committedEnd()) {
+            deleteLogBefore(start);
         }
     }
 
@@ -141,7 +170,8 @@ final class LogRetention {
             if (before - snapshotAt <= group.snapshotLogBytes && !group.journal.isLow()) {
                 return;
             }
-            deleteLogBefore(snapshots.latestFor(group.snapshotOffset));
+            wantedStart = group.snapshotOffset;
+            deleteReleasedLog();
         } else if (group.log.isEmpty()
                 || retainedFrom == 0
                 || group.log.oldestPosition(before) - retainedFrom > group.snapshotLogBytes) {

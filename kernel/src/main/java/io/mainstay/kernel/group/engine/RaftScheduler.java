@@ -188,6 +188,10 @@ public final class RaftScheduler {
                 .start(threadName("apply"), () -> pool.runLoop(applySignal, this::applyIteration));
     }
 
+    GroupWiring wiring() {
+        return wiring;
+    }
+
     private String threadName(String role) {
         return wiring.shards().threadName(role, shard);
     }

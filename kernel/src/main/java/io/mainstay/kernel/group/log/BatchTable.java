@@ -70,6 +70,17 @@ final class BatchTable {
         return page.batch(page.ceiling(offset, current.firstIndex(in)));
     }
 
+    /// Returns the number of batches that end at or after `offset`.
+    long countFrom(long offset) {
+        PageList current = pages;
+        int in = pageIndexOf(current, offset);
+        return in < 0
+                ? 0
+                : (long) (current.all.length - 1 - in) * PAGE_SIZE
+                        + current.last().size
+                        - current.all[in].ceiling(offset, current.firstIndex(in));
+    }
+
     @Nullable BatchRef first() {
         return ceiling(Long.MIN_VALUE);
     }

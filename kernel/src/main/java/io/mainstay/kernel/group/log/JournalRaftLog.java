@@ -175,6 +175,31 @@ public class JournalRaftLog implements RaftLog {
         return batch == null ? 0 : batch.recordEnd;
     }
 
+    /// Returns the offset after the last entry. Any thread.
+    public long end() {
+        return endOffset;
+    }
+
+    /// Returns the term of the entry before `offset`, if a batch or a snapshot ends there; else -1. Any
+    /// thread.
+    public int termBefore(long offset) {
+        if (batchContaining(offset - 1) instanceof BatchRef last) {
+            return last.lastOffset == offset - 1 ? last.epoch : -1;
+        }
+        return offset == 0
+                ? 0
+                : snapshots
+                        .earliestFrom(offset)
+                        .filter(id -> id.offset() == offset)
+                        .map(OffsetAndEpoch::epoch)
+                        .orElse(-1);
+    }
+
+    /// Returns the number of batches that end at or after `offset`. Any thread.
+    public long batchesFrom(long offset) {
+        return batches.countFrom(offset);
+    }
+
     /// Returns the total bytes appended since this log was opened. Any thread.
     public long appendedBytes() {
         return appendedBytes.get();
@@ -191,6 +216,29 @@ public class JournalRaftLog implements RaftLog {
     @Override
     public LogAppendInfo appendAsFollower(Records records, int epoch) {
         return append((MemoryRecords) records, epoch, true);
+    }
+
+    /// Appends one batch without keeping its bytes in memory. It is readable after the next flush.
+    public void appendUncached(ByteBuffer bytes) {
+        MutableRecordBatch batch =
+                MemoryRecords.readableRecords(bytes.slice()).batches().iterator().next();
+        int epoch = batch.partitionLeaderEpoch();
+        long recordEnd =
+                journal.append(
+                        RecordType.BATCH,
+                        group,
+                        batch.baseOffset(),
+                        batch.lastOffset(),
+                        epoch,
+                        bytes.slice(),
+                        true);
+        onReplay(
+                RecordType.BATCH,
+                batch.baseOffset(),
+                batch.lastOffset(),
+                epoch,
+                recordEnd,
+                bytes.slice());
     }
 
     private LogAppendInfo append(MemoryRecords records, int epoch, boolean asFollower) {

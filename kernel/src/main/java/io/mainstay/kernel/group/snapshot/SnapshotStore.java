@@ -421,11 +421,27 @@ public final class SnapshotStore implements SnapshotManifests {
     /// Deletes the snapshots older than the given one.
     public void deleteBefore(OffsetAndEpoch id) throws IOException {
         for (OffsetAndEpoch older : ids.headSet(id)) {
-            ids.remove(older);
-            disk.delete(name(older, MANIFEST));
-            disk.delete(name(older, STATE));
-            disk.delete(name(older, FILES));
+            delete(older);
         }
+    }
+
+    /// Deletes the newest snapshots before the last two, until `count` remain.
+    public void thinTo(int count) throws IOException {
+        while (ids.size() > count) {
+            delete(previous(previous(ids.last())));
+        }
+    }
+
+    private void delete(OffsetAndEpoch id) throws IOException {
+        ids.remove(id);
+        disk.delete(name(id, MANIFEST));
+        disk.delete(name(id, STATE));
+        disk.delete(name(id, FILES));
+    }
+
+    /// Returns the latest snapshot whose offset is at most `offset`.
+    public Optional<OffsetAndEpoch> latestUpTo(long offset) {
+        return ids.reversed().stream().filter(id -> id.offset() <= offset).findFirst();
     }
 
     /// Writes the content of a temporary file.
