@@ -10,7 +10,7 @@ import java.util.List;
 public enum CommandSubject {
     NODES(
             "Nodes and cluster",
-            "start status top cluster config doctor migrate backup restore journal"),
+            "start status top cluster config doctor migrate backup restore promote journal"),
     SERVICES("Service registry and gateway", "registry route"),
     DOCUMENTS("Configuration documents", "document"),
     QUEUES(

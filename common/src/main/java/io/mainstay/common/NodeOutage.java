@@ -6,7 +6,9 @@ public enum NodeOutage implements NumberedEnum {
     NO_MAJORITY(1, "has no links to a majority of the cluster"),
     MISSING_LINK(2, "has no link to a node that others reach"),
     TOO_SLOW(3, "is too slow"),
-    REPLICA_FAULT(4, "cannot keep its replicas current");
+    REPLICA_FAULT(4, "cannot keep its replicas current"),
+    /// Never sent to other nodes.
+    SUPERSEDED(5, "has stopped for the promotion of a standby");
 
     private final int number;
     private final String description;
@@ -28,6 +30,6 @@ public enum NodeOutage implements NumberedEnum {
 
     /// Whether the node can still serve the data of the raft groups that it leads.
     public boolean allowsLeading() {
-        return this != NO_MAJORITY && this != REPLICA_FAULT;
+        return this != NO_MAJORITY && this != REPLICA_FAULT && this != SUPERSEDED;
     }
 }

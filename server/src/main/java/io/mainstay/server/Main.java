@@ -11,6 +11,7 @@ import io.mainstay.server.command.DoctorCommand;
 import io.mainstay.server.command.JournalCommand;
 import io.mainstay.server.command.MigrateCommand;
 import io.mainstay.server.command.NodeStarter;
+import io.mainstay.server.command.PromoteCommand;
 import io.mainstay.server.command.RecoverCommand;
 import io.mainstay.server.command.RestoreCommand;
 import io.mainstay.server.command.StartCommand;
@@ -87,7 +88,8 @@ public final class Main implements Runnable {
                         .extend("cluster", ClusterUpCommand.class, RecoverCommand.class)
                         .add("start", () -> new StartCommand(starter))
                         .add("migrate", MigrateCommand::new)
-                        .add("restore", RestoreCommand::new)
+                        .add("restore", () -> new RestoreCommand(starter))
+                        .add("promote", () -> new PromoteCommand(starter))
                         .add("journal", JournalCommand::new)
                         .add("config", ConfigCommand::new)
                         .add("doctor", () -> new DoctorCommand(starter))

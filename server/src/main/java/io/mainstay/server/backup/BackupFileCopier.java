@@ -45,6 +45,9 @@ final class BackupFileCopier {
                     "peer.pem",
                     "authority",
                     "joining",
+                    DataDirectoryValidator.STANDBY,
+                    DataDirectoryValidator.SUPERSEDED,
+                    DataDirectoryValidator.LISTENERS_FILE,
                     BackupRestorer.UNFINISHED_MARKER);
 
     /// The files of a raft group are in directories such as `snapshots/3` and `index/3`.

@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
 
 /// Decides which raft groups without a leader one backup may omit, and names what it then lacks. A
 /// restore creates an omitted data group empty. Confined to the backup's thread.
-final class BackupGroupSelector {
+public final class BackupGroupSelector {
 
     /// Longer than an election.
     private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -27,6 +27,7 @@ final class BackupGroupSelector {
     private final boolean allowsPartial;
     private final long startedAt;
     private final Map<Integer, Long> leaderlessSince = new HashMap<>();
+    private boolean omitsEmptyGroups = true;
 
     BackupGroupSelector(GroupContents contents, Clock clock, boolean allowsPartial) {
         this.contents = contents;
@@ -35,11 +36,21 @@ final class BackupGroupSelector {
         this.startedAt = clock.nanoTime();
     }
 
+    BackupGroupSelector omittingNone() {
+        omitsEmptyGroups = false;
+        return this;
+    }
+
     /// Returns the data groups that have no leader.
     ///
     /// @throws IOException if the backup must wait for one of them
     List<Integer> selectOmitted(DataGroups intent, IntPredicate hasLeader) throws IOException {
         List<Integer> leaderless = intent.ids().stream().filter(id -> !hasLeader.test(id)).toList();
+        if (!omitsEmptyGroups && !leaderless.isEmpty()) {
+            throw new IOException(
+                    "Raft groups %s have no leader: start or remove their nodes"
+                            .formatted(leaderless));
+        }
         long now = clock.nanoTime();
         leaderlessSince.keySet().retainAll(leaderless);
         List<Integer> awaited = new ArrayList<>();
@@ -66,6 +77,12 @@ final class BackupGroupSelector {
     }
 
     List<String> contentsOf(DataGroups intent, List<Integer> groups) {
+        return contentsOf(contents, intent, groups);
+    }
+
+    /// Names everything that some placed groups store.
+    public static List<String> contentsOf(
+            GroupContents contents, DataGroups intent, List<Integer> groups) {
         List<String> names = new ArrayList<>(contents.in(groups));
         if (groups.stream().anyMatch(id -> id <= intent.initialCount())) {
             names.addFirst(

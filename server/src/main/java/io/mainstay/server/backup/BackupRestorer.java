@@ -1,29 +1,23 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
-import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.recovery.ForceNewCluster;
-import io.mainstay.kernel.recovery.PartDirectory;
-import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
-import io.mainstay.server.directory.RestoreMarker;
-import io.mainstay.server.upgrade.NewDirectoryMarker;
+import io.mainstay.server.directory.DrillMarker;
 
 import org.jspecify.annotations.Nullable;
 
@@ -127,9 +121,22 @@ public final class BackupRestorer {
     ///     directory
     public static BackupHeader restoreInto(Path directory, InputStream backup, String name)
             throws IOException {
+        return restoreInto(directory, backup, name, false);
+    }
+
+    /// Like [#restoreInto(Path, InputStream, String)], optionally as a [drill][DrillMarker].
+    public static BackupHeader restoreInto(
+            Path directory, InputStream backup, String name, boolean isDrill) throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
         BackupHeader header = readHeader(frames, name);
-        restoreStream(directory, header, frames::transferTo, name, null);
+        Content content =
+                sink -> {
+                    frames.transferTo(sink);
+                    if (isDrill) {
+                        DrillMarker.write(directory);
+                    }
+                };
+        restoreStream(directory, header, content, name, null);
         return header;
     }
 
@@ -237,15 +244,17 @@ public final class BackupRestorer {
 
     /// Removes the leftovers of an earlier attempt.
     private static void clear(Path directory) throws IOException {
-        if (!Files.exists(directory.resolve(UNFINISHED_MARKER))) {
-            return;
+        if (Files.exists(directory.resolve(UNFINISHED_MARKER))) {
+            deleteAllExcept(directory, UNFINISHED_MARKER);
         }
+    }
+
+    /// Empties a locked data directory, apart from one of its entries.
+    public static void deleteAllExcept(Path directory, String kept) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
                 String top = directory.relativize(each).toString().split("/")[0];
-                if (!top.isEmpty()
-                        && !IGNORED_ENTRIES.contains(top)
-                        && !top.equals(UNFINISHED_MARKER)) {
+                if (!top.isEmpty() && !IGNORED_ENTRIES.contains(top) && !top.equals(kept)) {
                     Files.delete(each);
                 }
             }
@@ -255,6 +264,34 @@ public final class BackupRestorer {
     private void run() throws IOException {
         disk.open(UNFINISHED_MARKER, true).close();
         disk.syncDirectory("");
+        unpack();
+        RestoreFinisher finisher = new RestoreFinisher(platform, header.segmentBytes());
+        if (!header.createdAt().isEmpty()) {
+            finisher.setLastTime(Instant.parse(header.createdAt()).toEpochMilli());
+        }
+        if (share != null) {
+            share.identity().write(disk);
+        }
+        if (includes(GroupKind.META.id(1))) {
+            convertSingleGroups();
+        }
+        if (share != null) {
+            finisher.finishPart(share.part(), share.remoteGroups());
+        } else if (header.singleVoter()) {
+            finisher.finishStandalone();
+        } else {
+            finisher.finishCluster();
+        }
+        disk.delete(UNFINISHED_MARKER);
+        disk.syncDirectory("");
+    }
+
+    /// Writes the files and records of a backup into an empty, locked directory, and no more.
+    static void unpack(Platform platform, BackupHeader header, Content content) throws IOException {
+        new BackupRestorer(platform, content, header, null).unpack();
+    }
+
+    private void unpack() throws IOException {
         try {
             restoreFrames();
         } catch (JournalFullException | JournalFailedException failed) {
@@ -269,12 +306,6 @@ public final class BackupRestorer {
                 opened.close();
             }
         }
-        if (!header.createdAt().isEmpty()) {
-            ClockKeeper.write(
-                    disk,
-                    new RetentionClock.State(
-                            Instant.parse(header.createdAt()).toEpochMilli(), 0, 0));
-        }
         for (String directory : directories) {
             disk.syncDirectory(directory);
         }
@@ -282,38 +313,10 @@ public final class BackupRestorer {
             identityFile.write(ByteBuffer.wrap(identity), 0);
             identityFile.sync();
         }
-        if (share != null) {
-            preparePart(share);
-        } else if (header.singleVoter()) {
-            try (SegmentedJournal restored = openJournal()) {
-                ForceNewCluster.runStandalone(platform, restored);
-            }
-        } else {
-            forceNewCluster();
-        }
-        if (includes(GroupKind.META.id(1))) {
-            RestoreMarker.write(disk);
-        } else {
-            RestoreMarker.writeForPart(disk);
-        }
-        NewDirectoryMarker.write(disk);
-        disk.delete(UNFINISHED_MARKER);
-        disk.syncDirectory("");
     }
 
     private boolean includes(int group) {
         return share == null || share.includes(group);
-    }
-
-    private void preparePart(BackupShare own) throws IOException {
-        own.identity().write(disk);
-        PartDirectory directory = new PartDirectory(platform, header.segmentBytes());
-        if (own.part().isFirst()) {
-            convertSingleGroups();
-            directory.formCluster(own.part(), own.remoteGroups(), VersionCommand.version());
-        } else {
-            directory.prepareJoin(own.part());
-        }
     }
 
     private void convertSingleGroups() throws IOException {
@@ -324,14 +327,6 @@ public final class BackupRestorer {
                         restored,
                         conversion.toMetaEntry(NodeIdentity.read(disk).nodeId()));
             }
-        }
-    }
-
-    /// Drops the other voters of the original cluster, which are not members of the new one.
-    private void forceNewCluster() throws IOException {
-        convertSingleGroups();
-        try (SegmentedJournal restored = openJournal()) {
-            ForceNewCluster.run(platform, restored, RaftGroupsConfig.DEFAULT.dataGroups());
         }
     }
 

@@ -40,9 +40,9 @@ public final class BackupScheduler implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
     private static final Duration HOLD_RENEWAL = Duration.ofHours(1);
-    private static final Duration HOLD_DURATION = Duration.ofDays(30);
+    public static final Duration HOLD_DURATION = Duration.ofDays(30);
     private static final Duration MAX_DELAY = Duration.ofHours(6);
-    static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+    public static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 

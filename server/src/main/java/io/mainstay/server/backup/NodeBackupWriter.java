@@ -130,14 +130,27 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     ///
     /// @param needsHold false if the caller protects the objects of tiered storage
     void write(OutputStream to, boolean allowsPartial, boolean needsHold) throws IOException {
+        write(to, new BackupGroupSelector(contents, platform.clock(), allowsPartial), needsHold);
+    }
+
+    /// Writes a backup that omits no raft group, not even an empty one, whose log could not be
+    /// continued. The caller protects the objects of tiered storage.
+    public void writeBase(OutputStream to) throws IOException {
+        write(to, new BackupGroupSelector(contents, platform.clock(), false).omittingNone(), false);
+    }
+
+    public ConsistentCut cuts() {
+        return cut;
+    }
+
+    private void write(OutputStream to, BackupGroupSelector selector, boolean needsHold)
+            throws IOException {
         groups.requireLoaded();
         if (isWriting.getAndSet(true)) {
             throw new IOException("a backup of this node is already in progress");
         }
         try {
-            Plan plan =
-                    prepareWithRetries(
-                            new BackupGroupSelector(contents, platform.clock(), allowsPartial));
+            Plan plan = prepareWithRetries(selector);
             BackupFrameWriter frames = new BackupFrameWriter(to);
             // The replicas of other nodes may have segments too.
             Optional<ObjectStore> tier =

@@ -32,7 +32,8 @@ public final class ObjectStoreBackups implements BackupTarget {
     /// Cached until this node changes a backup, because listings are frequent and billed.
     private @Nullable List<String> names;
 
-    ObjectStoreBackups(ObjectStore store, String cluster) {
+    /// @param cluster the prefix of the keys
+    public ObjectStoreBackups(ObjectStore store, String cluster) {
         this.store = store;
         this.cluster = cluster;
     }

@@ -2,23 +2,18 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.tier.RemoteSegment;
-import io.mainstay.platform.ObjectStore;
-import io.mainstay.platform.real.SystemClock;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.BackupShare;
 import io.mainstay.server.backup.ObjectStoreBackups;
-import io.mainstay.server.backup.TieredObjectsCheck;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
-import io.mainstay.server.node.PartVerifier;
 import io.mainstay.server.node.RestoreVerifier;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
-import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.objectstore.S3ObjectStore;
+import io.mainstay.server.standby.ArchiveShare;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,21 +33,23 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /// `mainstay restore`
 @Command(
         name = "restore",
         description =
-                "Creates the data directory of a new node from a backup, and verifies it with a trial start. Never overwrites existing data.",
+                "Creates the data directory of a new node from a backup or the log archive, and verifies it with a trial start. Never overwrites existing data.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay restore mainstay.backup --data /srv/mainstay",
             "  sudo -u mainstay mainstay restore /backups/mainstay.backup --config /etc/mainstay/mainstay.yaml",
             "  mainstay restore mainstay.backup --part 2/5    restore the share of the second of five nodes",
             "  mainstay restore --check mainstay.backup       verify the backup without restoring it",
+            "  mainstay restore --list                        show the restore window of the log archive",
+            "  mainstay restore --until 2027-01-09T14:30:00Z --drill --data /srv/rescue",
+            "  mainstay restore --follow --data /srv/standby  run a standby",
             "",
             "The restored node belongs to a new cluster: clients start over with it, and changes made after the backup are lost."
         })
@@ -60,10 +57,23 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
+    private final NodeStarter starter;
+
     @Mixin private ConfigOptions options = new ConfigOptions();
 
-    @Parameters(paramLabel = "FILE", description = "Backup file created by 'mainstay backup'.")
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "Backup file created by 'mainstay backup'.")
     private Path file = Path.of("");
+
+    @Mixin private ArchiveOptions archive = new ArchiveOptions();
+
+    @Option(
+            names = "--drill",
+            description =
+                    "Creates a node that can run beside the original: it takes free ports, and makes no outgoing calls.")
+    private boolean isDrill;
 
     @Option(
             names = "--check",
@@ -99,12 +109,20 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
+    public RestoreCommand(NodeStarter starter) {
+        this.starter = starter;
+    }
+
     @Override
     public Integer call() {
         // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         String name = file.toString();
         PartOption selected = part == null ? null : PartOption.parse(part);
+        requireOneSource();
+        if (archive.isSelected()) {
+            return restoreFromArchive(selected);
+        }
         if (!fromObjectStore && Files.isDirectory(file)) {
             throw new CliException(ExitCode.FAILED, name + " is a directory, not a backup file");
         }
@@ -132,15 +150,63 @@ public final class RestoreCommand implements Callable<Integer> {
                 if (mayBeTiered(header)) {
                     checkTieredObjects(store);
                 }
-                print(fields(header), "%s is complete: %s".formatted(name, describe(header)));
+                report().print(
+                                fields(header),
+                                "%s is complete: %s".formatted(name, describe(header)));
             } else {
                 NodeConfig config = options.load();
-                BackupHeader header = BackupRestorer.restoreInto(config.dataDir(), backup, name);
-                verifyAndReport(config, header);
+                BackupHeader header =
+                        BackupRestorer.restoreInto(config.dataDir(), backup, name, isDrill);
+                report().verifyAndPrint(config, describe(header), fields(header));
             }
             return ExitCode.OK;
         } catch (NoSuchFileException missing) {
             throw new CliException(ExitCode.NOT_FOUND, "File not found: " + name, missing);
+        } catch (IOException e) {
+            throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void requireOneSource() {
+        boolean hasFile = !file.toString().isEmpty();
+        if ((hasFile ? 1 : 0) + archive.selectedCount() != 1) {
+            throw new CliException(
+                    ExitCode.USAGE, "Give exactly one of FILE, --until, --follow and --list");
+        }
+        rejectIf(fromObjectStore && !hasFile, "--from-object-store requires FILE");
+        rejectIf(archive.cluster != null && hasFile, "--cluster cannot be used with FILE");
+        rejectIf(
+                isDrill && (part != null || check),
+                "--drill cannot be used with --part or --check");
+        rejectIf(
+                (archive.follows || archive.lists) && (isDrill || check),
+                "--drill and --check require FILE or --until");
+        rejectIf(archive.lists && part != null, "--part cannot be used with --list");
+    }
+
+    private static void rejectIf(boolean isWrong, String message) {
+        if (isWrong) {
+            throw new CliException(ExitCode.USAGE, message);
+        }
+    }
+
+    private int restoreFromArchive(@Nullable PartOption selected) {
+        ArchiveShare share =
+                selected == null
+                        ? ArchiveShare.ALL
+                        : new ArchiveShare(selected.number(), selected.count());
+        try {
+            if (archive.lists) {
+                archive.list(options.load(), report());
+            } else if (archive.follows) {
+                archive.createStandby(options.load(), share);
+                return new StartCommand(starter, options, spec).call();
+            } else if (check) {
+                archive.check(options, share, report());
+            } else {
+                archive.restore(options.load(), share, isDrill, report());
+            }
+            return ExitCode.OK;
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
@@ -157,25 +223,17 @@ public final class RestoreCommand implements Callable<Integer> {
         if (mayBeTiered(share.header())) {
             try (TemporaryDirectory trial = TemporaryDirectory.create("mainstay-check")) {
                 NodeConfig config = options.loadFor(trial.path());
-                requirePresent(config, writeAndVerify(config, store, share), true);
+                RestoreReport.requirePresent(config, writeAndVerify(config, store, share), true);
             }
         }
-        print(fields(share), "%s is complete for %s".formatted(file, describe(share)));
+        report().print(fields(share), "%s is complete for %s".formatted(file, describe(share)));
     }
 
     private void restorePart(NodeConfig config, @Nullable S3ObjectStore store, BackupShare share)
             throws IOException {
-        Map<String, Object> fields = fields(share);
-        warnOfMissingObjects(config, share.header(), writeAndVerify(config, store, share), fields);
-        fields.put("data", config.dataDir().toString());
-        String next =
-                share.part().isFirst()
-                        ? "Start this node, and run 'mainstay cluster invite' once for each other part."
-                        : "Start this node with the command that 'mainstay cluster invite' prints at the node with part 1.";
-        print(
-                fields,
-                "%s now contains %s.%n%s%nUndecided transactions and due one-time jobs are parked: see 'mainstay status'. The others then call your real services, unless every node has --pause-outgoing-calls."
-                        .formatted(config.dataDir(), describe(share), next));
+        List<RemoteSegment> segments = writeAndVerify(config, store, share);
+        report().printPart(
+                        config, share.part().isFirst(), describe(share), fields(share), segments);
     }
 
     /// Returns the part's segments that are only in the object store.
@@ -185,23 +243,13 @@ public final class RestoreCommand implements Callable<Integer> {
         try (InputStream backup = open(store)) {
             BackupRestorer.restorePart(config.dataDir(), backup, file.toString(), share);
         }
-        try {
-            return PartVerifier.verify(config);
-        } catch (IOException e) {
-            throw new IOException(
-                    "The part was restored, but a node cannot start on it: " + e.getMessage(), e);
-        }
+        return RestoreReport.verifyPart(config);
     }
 
     private InputStream open(@Nullable S3ObjectStore store) throws IOException {
         return store == null
                 ? new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)
-                : ObjectStoreBackups.open(retrying(store), file.toString());
-    }
-
-    private static ObjectStore retrying(ObjectStore store) {
-        return new RetryingObjectStore(
-                store, new SystemClock(), new SplittableRandom(), TimeUnit.MILLISECONDS::sleep);
+                : ObjectStoreBackups.open(RestoreReport.retrying(store), file.toString());
     }
 
     /// Only a trial start reveals the objects, because the catalogs are in snapshots and logs.
@@ -209,17 +257,9 @@ public final class RestoreCommand implements Callable<Integer> {
         try (TemporaryDirectory trial = TemporaryDirectory.create("mainstay-check");
                 InputStream backup = open(source)) {
             NodeConfig config = options.loadFor(trial.path());
-            BackupRestorer.restoreInto(trial.path(), backup, file.toString());
-            requirePresent(config, RestoreVerifier.verify(config).evictedSegments(), true);
-        }
-    }
-
-    private static void requirePresent(
-            NodeConfig config, List<RemoteSegment> segments, boolean readsContent)
-            throws IOException {
-        try (S3ObjectStore store = ObjectStoreSettings.open(config.values()).orElse(null)) {
-            TieredObjectsCheck.requirePresent(
-                    store == null ? null : retrying(store), segments, readsContent);
+            BackupRestorer.restoreInto(trial.path(), backup, file.toString(), true);
+            RestoreReport.requirePresent(
+                    config, RestoreVerifier.verify(config).evictedSegments(), true);
         }
     }
 
@@ -229,69 +269,6 @@ public final class RestoreCommand implements Callable<Integer> {
                         () ->
                                 new IOException(
                                         "--from-object-store requires the setting object-store.endpoint"));
-    }
-
-    private void verifyAndReport(NodeConfig config, BackupHeader header) {
-        RestoreVerifier.Contents contents;
-        try {
-            contents = RestoreVerifier.verify(config);
-        } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "The backup was restored, but a node cannot start on it: " + e.getMessage(),
-                    e);
-        }
-        Map<String, Object> fields = fields(header);
-        warnOfMissingObjects(config, header, contents.evictedSegments(), fields);
-        fields.put("data", config.dataDir().toString());
-        fields.put("newCluster", contents.cluster());
-        fields.put("queues", contents.queues());
-        fields.put("messages", contents.messages());
-        fields.put("services", contents.services());
-        fields.put("instances", contents.instances());
-        fields.put("users", contents.users());
-        fields.put("topics", contents.topics());
-        fields.put("openTransactions", contents.openTransactions());
-        fields.put("jobs", contents.jobs());
-        print(
-                fields,
-                "%s now contains %s: %,d queues with %,d messages, %,d services with %,d instances, %,d users, %,d topics.%s"
-                        .formatted(
-                                config.dataDir(),
-                                describe(header),
-                                contents.queues(),
-                                contents.messages(),
-                                contents.services(),
-                                contents.instances(),
-                                contents.users(),
-                                contents.topics(),
-                                resumeNotice(config, contents)));
-    }
-
-    private static void warnOfMissingObjects(
-            NodeConfig config,
-            BackupHeader header,
-            List<RemoteSegment> segments,
-            Map<String, Object> fields) {
-        try {
-            requirePresent(config, segments, false);
-        } catch (IOException e) {
-            fields.put(
-                    "warning",
-                    ("%s The backup was restored, but its tiered messages cannot be read without their objects. %s"
-                                    .formatted(header.warning(), e.getMessage()))
-                            .strip());
-        }
-    }
-
-    private static String resumeNotice(NodeConfig config, RestoreVerifier.Contents contents) {
-        if (contents.openTransactions() == 0 && contents.jobs() == 0) {
-            return "";
-        }
-        return ("%nIt has %,d open transactions and %,d jobs. Undecided transactions and due one-time jobs are parked: see 'mainstay status'. The others call your real services once the node starts."
-                        + " If the original node is still running, or to inspect the data first:%n"
-                        + "  mainstay start --data %s --pause-outgoing-calls")
-                .formatted(contents.openTransactions(), contents.jobs(), config.dataDir());
     }
 
     private static String describe(BackupHeader header) {
@@ -327,17 +304,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return fields;
     }
 
-    private void print(Map<String, Object> fields, String message) {
-        CommandSpec present = spec;
-        if (present != null) {
-            present.commandLine()
-                    .getOut()
-                    .println(format == OutputFormat.JSON ? CliJson.write(fields) : message);
-            present.commandLine().getOut().flush();
-            if (fields.get("warning") instanceof String warning) {
-                present.commandLine().getErr().println("mainstay: " + warning);
-                present.commandLine().getErr().flush();
-            }
-        }
+    private RestoreReport report() {
+        return new RestoreReport(Objects.requireNonNull(spec).commandLine(), format);
     }
 }

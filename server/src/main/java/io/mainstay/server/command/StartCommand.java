@@ -11,6 +11,7 @@ import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.directory.DataDirectoryDiscarder;
 import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.StartedNode;
+import io.mainstay.server.standby.StandbyFollower;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,13 @@ public final class StartCommand implements Callable<Integer> {
         this.starter = starter;
     }
 
+    /// For another command that ends by running a node.
+    StartCommand(NodeStarter starter, ConfigOptions options, @Nullable CommandSpec spec) {
+        this.starter = starter;
+        this.options = options;
+        this.spec = spec;
+    }
+
     @Override
     public Integer call() {
         if (pauseOutgoingCalls) {
@@ -91,10 +99,11 @@ public final class StartCommand implements Callable<Integer> {
         if (plan != null) {
             options.set(MigrationSettings.PLAN.key(), plan);
         }
-        NodeConfig config = options.load();
+        NodeConfig first = options.load();
         Console console = System.console();
         boolean terminal = console != null && console.isTerminal();
-        LoggingSetup.configure(config.log().isJson(terminal), config.log().level());
+        LoggingSetup.configure(first.log().isJson(terminal), first.log().level());
+        NodeConfig config = StandbyFollower.isStandby(first.dataDir()) ? follow(first) : first;
         NodeRunner runner = new NodeRunner(starter, config);
         try {
             if (readyFile != null) {
@@ -115,6 +124,17 @@ public final class StartCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;
         }
+    }
+
+    /// Returns the configuration of the promoted node, whose directory has stored settings.
+    private NodeConfig follow(NodeConfig config) {
+        try {
+            new StandbyFollower(config)
+                    .followUntilPromoted(SystemdNotifier.ofThisProcess()::notifyReady);
+        } catch (IOException e) {
+            throw new CliException(ExitCode.FAILED, errorMessage(e), e);
+        }
+        return options.load();
     }
 
     private static String errorMessage(IOException failure) {

@@ -16,6 +16,15 @@ public final class DataDirectoryValidator {
     /// The prefix of the timestamped directories that hold discarded data. Nothing reads them.
     public static final String DISCARDED_PREFIX = "discarded-";
 
+    /// The marker file of a node whose cluster a standby has replaced.
+    public static final String SUPERSEDED = "superseded";
+
+    /// The directory with the files of a standby.
+    public static final String STANDBY = "standby";
+
+    /// Exists until a standby's replicas belong to a new cluster.
+    public static final String STANDBY_STATE = STANDBY + "/state";
+
     private DataDirectoryValidator() {}
 
     /// Returns an error message that names the key, the path and the problem; empty if the
@@ -32,6 +41,11 @@ public final class DataDirectoryValidator {
         if (Files.exists(target.resolve(RESTORE_UNFINISHED))) {
             return Optional.of(
                     "data.dir: a restore into %s did not finish: repeat the same 'mainstay restore', or delete the directory"
+                            .formatted(target));
+        }
+        if (Files.exists(target.resolve(STANDBY_STATE))) {
+            return Optional.of(
+                    "data.dir: %s is a standby: 'mainstay start' continues to follow its archive, and 'mainstay promote' makes it a node"
                             .formatted(target));
         }
         String user = System.getProperty("user.name");

@@ -7,6 +7,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 import io.mainstay.server.config.ResolvedConfig.Value;
+import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
 
 import java.nio.file.Files;
@@ -47,6 +48,8 @@ public final class DrillSettings {
                     "node.namespace",
                     "backup.folder",
                     ObjectStoreSettings.BACKUPS,
+                    ArchiveSettings.DIRECTORY,
+                    ArchiveSettings.OBJECT_STORE,
                     "eureka.peers",
                     "nacos.bridge.url",
                     "rocketmq.bridge.name-servers",

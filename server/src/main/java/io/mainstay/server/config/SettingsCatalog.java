@@ -14,6 +14,7 @@ import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.server.modules.ServerModules;
+import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
 
 import org.jspecify.annotations.Nullable;
@@ -385,6 +386,7 @@ public final class SettingsCatalog {
                         1,
                         10_000,
                         "Number of scheduled backups to retain; older backups of this node are deleted."));
+        to.addAll(ArchiveSettings.ALL);
         to.addAll(ObjectStoreSettings.ALL);
     }
 

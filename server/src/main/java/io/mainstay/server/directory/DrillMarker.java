@@ -21,7 +21,7 @@ public final class DrillMarker {
     public static void write(Path dataDir) throws IOException {
         Disk disk = RealPlatform.at(dataDir).disk();
         disk.open(FILE, true).close();
-        // The restored file would lead scripts to the source.
+        // Backups of earlier releases have this file, which would lead scripts to the source.
         Files.deleteIfExists(dataDir.resolve(DataDirectoryValidator.LISTENERS_FILE));
         disk.syncDirectory("");
     }

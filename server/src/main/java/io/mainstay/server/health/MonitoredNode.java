@@ -24,6 +24,8 @@ public interface MonitoredNode {
     boolean isReady();
 
     default NodeOutage outage() {
-        return cluster().outages().outageOf(groups().nodeId());
+        return groups().isFrozen()
+                ? NodeOutage.SUPERSEDED
+                : cluster().outages().outageOf(groups().nodeId());
     }
 }

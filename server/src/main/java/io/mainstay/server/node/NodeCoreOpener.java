@@ -4,30 +4,21 @@ import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.archive.LogArchiver;
 import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.PartJoiner;
-import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.RestorePartFile;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.domain.Domain;
-import io.mainstay.kernel.domain.DomainContext;
-import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
-import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.placement.DataGroupsMachine;
-import io.mainstay.kernel.placement.KeyspaceGroupMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.recovery.PartDirectory;
-import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Discards;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
@@ -35,6 +26,7 @@ import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.RoleSettings;
 import io.mainstay.server.node.NodeCore.MachineListener;
+import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.NodeTiering;
 import io.mainstay.server.upgrade.NewDirectoryMarker;
 
@@ -42,11 +34,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
 /// Opens the data directory, the journal, the cluster membership and the raft groups, in that order.
 final class NodeCoreOpener {
@@ -157,49 +145,24 @@ final class NodeCoreOpener {
             cluster.requireOnlyCluster();
         }
         progress.step("loading the raft snapshots");
-        PlacementMachine placement =
-                new PlacementMachine(
-                        Placement.initial(
-                                effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
-        DataGroupsMachine dataGroups =
-                new DataGroupsMachine(() -> placement.applied().queues().groups());
-        services.register(DataGroupsMachine.class, dataGroups);
-        cluster.machine().setDataGroups(dataGroups::applied);
-        cluster.setPlacementIntent(dataGroups::view, placement);
         boolean isNew =
                 RaftGroups.hasBootstrapped(platform) == null && effectiveConfig.joinInfo() == null;
         parts.add(new NodeTiering(config.values(), platform, services));
-        TieredStorage tiers = services.get(TieredStorage.class);
-        KeyspaceGroupMachine keyspaceGroup = new KeyspaceGroupMachine();
-        AtomicReference<RaftGroups> opened = new AtomicReference<>();
-        DomainContext context =
-                new DomainContext(
-                        config.values(), platform, services, placement, dataGroups, opened::get);
-        List<Domain> domains = new ArrayList<>();
-        for (DomainFactory factory : config.modules().domains()) {
-            domains.add(factory.open(context));
+        NodeMachines machines =
+                new NodeMachines(config, effectiveConfig, platform, services, cluster.machine());
+        PlacementMachine placement = machines.placement;
+        DataGroupsMachine dataGroups = machines.dataGroups;
+        cluster.setPlacementIntent(dataGroups::view, placement);
+        RaftGroups groups = machines.openGroups(journal, cluster.link(), listener);
+        if (purpose == Purpose.SERVE && ArchiveSettings.isConfigured(config.values())) {
+            LogArchiver.holdAllLogs(groups);
         }
-        List<StateMachine<?, ?>> kernelMachines =
-                List.of(placement, cluster.machine(), dataGroups, keyspaceGroup);
-        RaftGroups groups =
-                RaftGroups.open(
-                        effectiveConfig,
-                        platform,
-                        journal,
-                        group -> {
-                            List<StateMachine<?, ?>> all =
-                                    tiers.withCatalog(
-                                            group, machines(group, kernelMachines, domains));
-                            listener.onCreated(group, all);
-                            return all;
-                        },
-                        movedState(domains),
-                        cluster.link());
-        opened.set(groups);
         services.register(
                 KeyspaceGroupProvisioner.class,
                 new KeyspaceGroupProvisioner(
-                        groups, keyspaceGroup, node -> cluster.members().directoryOf(node)));
+                        groups,
+                        machines.keyspaceGroup,
+                        node -> cluster.members().directoryOf(node)));
         groups.setReplicaHints(group -> dataGroups.view().hostsOf(group));
         parts.add(groups);
         if (startsDomains) {
@@ -217,43 +180,13 @@ final class NodeCoreOpener {
         groups.start();
         NodeCore core =
                 new NodeCore(
-                        platform, journal, groups, services, List.copyOf(domains), cluster, parts);
+                        platform, journal, groups, services, machines.domains(), cluster, parts);
         if (startsDomains) {
             StartupGuard.runGuarded(
                     core.shutdownRequested(),
                     () -> new DomainStarter(core).start(config, placement, isNew, progress));
         }
         return core;
-    }
-
-    private static List<StateMachine<?, ?>> machines(
-            GroupInfo group, List<StateMachine<?, ?>> kernelMachines, List<Domain> domains) {
-        List<StateMachine<?, ?>> machines = new ArrayList<>();
-        if (group.kind() == GroupKind.META) {
-            machines.addAll(kernelMachines);
-        }
-        domains.forEach(domain -> machines.addAll(domain.machines(group)));
-        return machines;
-    }
-
-    private static StateMigration movedState(List<Domain> domains) {
-        List<StateMigration> all = domains.stream().map(Domain::movedState).toList();
-        return new StateMigration() {
-            @Override
-            public List<StateMachine<?, ?>> sources(GroupInfo group) {
-                return each(moved -> moved.sources(group));
-            }
-
-            @Override
-            public List<StateMachine<?, ?>> targets(GroupInfo group) {
-                return each(moved -> moved.targets(group));
-            }
-
-            private List<StateMachine<?, ?>> each(
-                    Function<StateMigration, List<StateMachine<?, ?>>> machines) {
-                return all.stream().flatMap(moved -> machines.apply(moved).stream()).toList();
-            }
-        };
     }
 
     private static void joinAsPart(NodeConfig config, Platform platform) throws IOException {
@@ -269,7 +202,7 @@ final class NodeCoreOpener {
         new PartDirectory(platform, config.journal().segmentBytes()).completeJoin(joined);
     }
 
-    private static RaftGroupsConfig groupsConfig(int queueGroups, int segmentBytes) {
+    static RaftGroupsConfig groupsConfig(int queueGroups, int segmentBytes) {
         RaftGroupsConfig defaults = RaftGroupsConfig.DEFAULT;
         return new RaftGroupsConfig(
                 defaults.nodeId(),

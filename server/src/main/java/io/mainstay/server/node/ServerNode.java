@@ -51,6 +51,8 @@ import io.mainstay.platform.Clock;
 import io.mainstay.platform.Discards;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.server.archive.NodeArchive;
+import io.mainstay.server.archive.PromotionWatch;
 import io.mainstay.server.backup.BackupScheduler;
 import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.config.DrillSettings;
@@ -85,6 +87,7 @@ import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.migrate.apply.StartupPlan;
+import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.NodeTiering;
 import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.trace.NodeTracing;
@@ -154,6 +157,7 @@ public final class ServerNode implements StartedNode {
                 LOG.info("This node has run alone but stores nothing, so it joins as a new node");
                 DataDirectoryDiscarder.discard(config);
             }
+            PromotionWatch.requireNotSuperseded(config.dataDir(), config.values());
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
             name.set(core.cluster().name());
@@ -329,6 +333,8 @@ public final class ServerNode implements StartedNode {
                         core.platform(),
                         services);
         parts.add(backupWriter);
+        NodeArchive archive = startArchive(config, core, backupWriter);
+        NodeArchive.register(archive, services.get(HealthChecks.class), metrics);
         ClusterStatusCollector collector =
                 new ClusterStatusCollector(
                         core.cluster(),
@@ -351,7 +357,7 @@ public final class ServerNode implements StartedNode {
                         core,
                         alarm,
                         vitals,
-                        sampler,
+                        () -> notes(sampler, core, archive),
                         clockSkew::skewMessage,
                         startBackupScheduler(config, core, backupWriter));
         parts.add(
@@ -526,6 +532,22 @@ public final class ServerNode implements StartedNode {
                                 replacements::tick));
     }
 
+    private @Nullable NodeArchive startArchive(
+            NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) throws IOException {
+        if (!ArchiveSettings.isConfigured(config.values())) {
+            return null;
+        }
+        NodeArchive archive =
+                new NodeArchive(
+                        config.values(),
+                        core,
+                        core.services(),
+                        backupWriter,
+                        reason -> shutdownRequested.complete(new NodeStartException(reason)));
+        parts.add(archive);
+        return archive;
+    }
+
     /// Starts scheduled backups if they are configured. Returns a supplier of the last failure
     /// reason.
     private Supplier<String> startBackupScheduler(
@@ -563,7 +585,7 @@ public final class ServerNode implements StartedNode {
             NodeCore core,
             ResourceAlarm alarm,
             VitalsMonitor vitals,
-            HistorySampler sampler,
+            Supplier<List<String>> notes,
             Supplier<String> clockSkew,
             Supplier<String> backupFailure) {
         TlsKeyFiles tls = config.tls();
@@ -585,12 +607,13 @@ public final class ServerNode implements StartedNode {
                 backupFailure,
                 core.services().get(TieredStorage.class)::problem,
                 core::isReady,
-                () -> notes(sampler, core),
+                notes,
                 tls == null ? null : TlsFileValidator.followExpiry(tls).orElse(null),
                 core.platform().clock());
     }
 
-    private static List<String> notes(HistorySampler sampler, NodeCore core) {
+    private static List<String> notes(
+            HistorySampler sampler, NodeCore core, @Nullable NodeArchive archive) {
         List<String> notes = new ArrayList<>(sampler.notes());
         core.services()
                 .get(ClockKeeper.class)
@@ -600,6 +623,9 @@ public final class ServerNode implements StartedNode {
                 .ifPresent(notes::add);
         if (core.cluster().isDrill()) {
             notes.addFirst(DrillSettings.NOTICE);
+        }
+        if (archive != null) {
+            notes.add(archive.describe());
         }
         return notes;
     }

@@ -91,4 +91,9 @@ public record RetryingObjectStore(
     public List<String> list(String prefix) throws IOException {
         return retry(() -> store.list(prefix));
     }
+
+    @Override
+    public List<String> listAfter(String prefix, String after) throws IOException {
+        return retry(() -> store.listAfter(prefix, after));
+    }
 }

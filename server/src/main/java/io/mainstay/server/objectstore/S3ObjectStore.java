@@ -162,10 +162,18 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
 
     @Override
     public List<String> list(String prefix) throws IOException {
+        return listAfter(prefix, "");
+    }
+
+    @Override
+    public List<String> listAfter(String prefix, String after) throws IOException {
         List<String> keys = new ArrayList<>();
         String token = "";
         do {
             Request request = client().query("list-type", "2").query("prefix", root + prefix);
+            if (!after.isEmpty()) {
+                request = request.query("start-after", root + after);
+            }
             byte[] body =
                     requireSuccess(
                             "LIST " + prefix,

@@ -1,6 +1,9 @@
 package io.mainstay.server.backup;
 
+import io.mainstay.kernel.archive.ArchivePoint;
+import io.mainstay.kernel.archive.LogArchive;
 import io.mainstay.server.golden.GoldenFormat;
+import io.mainstay.server.standby.StandbyState;
 
 import java.util.List;
 
@@ -19,7 +22,17 @@ public final class BackupFormats {
                                             head.baseOffset(),
                                             head.lastOffset(),
                                             head.epoch()),
-                            BackupRecordHeader::decode));
+                            BackupRecordHeader::decode),
+                    GoldenFormat.of(
+                            "stored/archive-point",
+                            ArchivePoint.class,
+                            LogArchive.POINT::encode,
+                            LogArchive.POINT::decode),
+                    GoldenFormat.of(
+                            "stored/standby-state",
+                            StandbyState.class,
+                            StandbyState.CODEC::encode,
+                            StandbyState.CODEC::decode));
 
     private BackupFormats() {}
 }
