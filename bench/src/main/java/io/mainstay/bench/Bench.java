@@ -20,6 +20,7 @@ import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.rocketmq.RocketMqBench;
 import io.mainstay.bench.scale.ScaleBench;
 import io.mainstay.bench.sweep.SweepBench;
+import io.mainstay.bench.threads.StandbyBench;
 import io.mainstay.bench.threads.ThreadsBench;
 import io.mainstay.bench.transactions.TransactionBench;
 
@@ -42,6 +43,7 @@ import java.util.Optional;
             ClusterBench.class,
             ScaleBench.class,
             ThreadsBench.class,
+            StandbyBench.class,
             HeartbeatScaleBench.class,
             AmqpBench.class,
             ProtocolBench.class,

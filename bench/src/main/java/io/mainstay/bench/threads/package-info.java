@@ -1,4 +1,5 @@
-/// Measures how a node spreads its work over threads. Start with [ThreadsBench].
+/// Measures how a node spreads its work over threads, and what the log archive adds to it.
+/// Start with [ThreadsBench].
 @NullMarked
 package io.mainstay.bench.threads;
 
