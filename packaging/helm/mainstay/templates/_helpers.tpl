@@ -56,6 +56,9 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
 {{- end }}
 {{- $config := fromYaml .Values.config }}
 {{- $kafka := $config.kafka | default dict }}
+{{- if or (hasKey $config "cluster.stop-wait-ms") (hasKey ($config.cluster | default dict) "stop-wait-ms") }}
+{{- fail "cluster.stop-wait-ms cannot be in config: set mayStopSeconds" }}
+{{- end }}
 {{- $host := print "$(MAINSTAY_NODE_ID)." .Release.Name "-nodes." (include "mainstay.domain" .) }}
 {{- if and (or $isCluster (.Values.tls).secret) (not (hasKey $config "advertised-host")) }}
 - {name: MAINSTAY_ADVERTISED_HOST, value: {{ quote $host }}}

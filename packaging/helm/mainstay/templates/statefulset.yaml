@@ -36,6 +36,10 @@ spec:
       terminationGracePeriodSeconds: {{ add 120 (ternary $mayStop 0 $isCluster) }}
       automountServiceAccountToken: false
       enableServiceLinks: false
+{{- with .Values.serviceAccountName }}
+      # The API server copies the name to this deprecated field, and back if only the other one is removed.
+      serviceAccount: {{ . | quote }}
+{{- end }}
 {{- range $key := list "imagePullSecrets" "serviceAccountName" "nodeSelector" "tolerations" }}
 {{- with index $.Values $key }}
       {{ $key }}: {{ toJson . }}

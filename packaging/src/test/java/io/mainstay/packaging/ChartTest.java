@@ -107,6 +107,7 @@ class ChartTest {
         PodSpec pod = chart.pod().getSpec();
 
         assertThat(pod.getServiceAccountName()).isEqualTo("backups");
+        assertThat(pod.getServiceAccount()).as("so that both are removed").isEqualTo("backups");
         assertThat(chart.all(Secret.class)).isEmpty();
         assertThat(chart.statefulSet().getSpec().getReplicas()).isEqualTo(3);
         assertThat(chart.statefulSet().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");

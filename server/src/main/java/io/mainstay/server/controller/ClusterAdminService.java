@@ -21,6 +21,7 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.server.controller.StopTurns.Phase;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.GroupContents;
@@ -94,23 +95,27 @@ public final class ClusterAdminService implements ClusterAdmin {
     public CompletionStage<MayStopJson> checkSafeToStop(String node) {
         return collector
                 .collect()
-                .thenCombine(
-                        stopTurns.holders(),
-                        (now, holders) -> mayStop(now, resolveNodeId(now.names(), node), holders));
+                .thenCompose(
+                        now -> {
+                            int id = resolveNodeId(now.names(), node);
+                            return stopTurns.phases(now).thenApply(all -> mayStop(now, id, all));
+                        });
     }
 
-    /// @param holders the nodes that have a turn to stop
-    static MayStopJson mayStop(ClusterStatusSnapshot now, int node, List<Integer> holders) {
-        for (int holder : holders) {
-            if (holder != node) {
-                return new MayStopJson(
-                        false, "No: %s has the turn to stop.".formatted(now.name(holder)));
+    static MayStopJson mayStop(ClusterStatusSnapshot now, int node, Map<Integer, Phase> phases) {
+        for (var other : phases.entrySet()) {
+            String name = now.name(other.getKey());
+            if (other.getKey() != node && other.getValue() == Phase.STOPPING) {
+                return new MayStopJson(false, "No: %s has the turn to stop.".formatted(name));
+            }
+            if (other.getKey() != node && other.getValue() == Phase.STARTING) {
+                return new MayStopJson(false, "No: %s is still starting.".formatted(name));
             }
         }
         return new MayStopJson(
                 now.canStop(node),
                 now.messages().stopMessage(node)
-                        + (holders.isEmpty() ? "" : " It has the turn to stop."));
+                        + (phases.get(node) == Phase.STOPPING ? " It has the turn to stop." : ""));
     }
 
     @Override

@@ -9,9 +9,8 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -100,28 +99,36 @@ public final class StopTurns {
                                         : CompletableFuture.completedFuture(needsNoTurn(now)));
     }
 
-    /// A node that is partitioned from most others cannot get a turn. It serves no clients either, and
+    /// A node that is partitioned from most others cannot get a turn. It is not ready either, and
     /// the others may be waiting for its replacement.
     private boolean needsNoTurn(ClusterStatusSnapshot now) {
         int nodes = now.names().size();
         return nodes == 1 || (2 * now.reports().size() <= nodes && !isReady.getAsBoolean());
     }
 
-    /// Completes with the ids of the responding nodes that have a turn.
-    CompletableFuture<List<Integer>> holders() {
-        return collectPhases()
-                .thenApply(
-                        phases ->
-                                phases.byNode().entrySet().stream()
-                                        .filter(node -> node.getValue() == Phase.STOPPING)
-                                        .map(Map.Entry::getKey)
-                                        .toList());
+    /// Completes with the phase of each node that is running.
+    CompletableFuture<Map<Integer, Phase>> phases(ClusterStatusSnapshot now) {
+        CompletableFuture<Map<Integer, Phase>> all = new CompletableFuture<>();
+        rpc.callAll(IS_STOPPING, true, responses -> all.complete(withSilentNodes(responses, now)));
+        return all;
+    }
+
+    /// A node that has reported and then does not respond is early in its start, or has used its turn.
+    private Map<Integer, Phase> withSilentNodes(
+            RpcResponses<Phase> responses, ClusterStatusSnapshot now) {
+        Map<Integer, Phase> phases = new TreeMap<>(responses.byNode());
+        if (features.isEnabled(Feature.STOP_TURNS)) {
+            responses.unresponsive().stream()
+                    .filter(now.reports()::containsKey)
+                    .forEach(node -> phases.put(node, Phase.STARTING));
+        }
+        return phases;
     }
 
     private CompletableFuture<Boolean> announce() {
         phase = Phase.ASKING;
         return status.get()
-                .thenCompose(now -> collectPhases().thenApply(phases -> isTurn(now, phases)))
+                .thenCompose(now -> phases(now).thenApply(phases -> isTurn(now, phases)))
                 .whenComplete(
                         (isTurn, _) ->
                                 phase =
@@ -130,19 +137,11 @@ public final class StopTurns {
                                                 : Phase.RUNNING);
     }
 
-    private CompletableFuture<RpcResponses<Phase>> collectPhases() {
-        var phases = new CompletableFuture<RpcResponses<Phase>>();
-        rpc.callAll(IS_STOPPING, true, phases::complete);
-        return phases;
-    }
-
-    /// A node that has reported and then does not respond may have used its turn.
-    private boolean isTurn(ClusterStatusSnapshot now, RpcResponses<Phase> phases) {
+    private boolean isTurn(ClusterStatusSnapshot now, Map<Integer, Phase> phases) {
         int self = rpc.transport().self();
         return now.canStop(self)
-                && phases.byNode().entrySet().stream()
-                        .allMatch(node -> node.getKey() == self || node.getValue() == Phase.RUNNING)
-                && (!features.isEnabled(Feature.STOP_TURNS)
-                        || Collections.disjoint(phases.unresponsive(), now.reports().keySet()));
+                && phases.entrySet().stream()
+                        .allMatch(
+                                node -> node.getKey() == self || node.getValue() == Phase.RUNNING);
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.server.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.status.MayStopJson;
 import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -89,20 +90,36 @@ class StopTurnsSimulationTest {
     @Test
     void mayStopNamesTheNodeThatHasTheTurn() {
         List<StopTurns> nodes = NODES.stream().map(this::start).toList();
-        assertThat(await(nodes.get(2).holders())).isEmpty();
+        assertThat(mayStop(nodes.get(2), 1).mayStop()).isTrue();
         assertThat(getsTurn(nodes.get(1))).isTrue();
         assertThat(getsTurn(nodes.get(0))).isFalse();
 
-        List<Integer> holders = List.of();
-        for (int attempt = 0; attempt < 20 && holders.isEmpty(); attempt++) {
-            holders = await(nodes.get(2).holders());
-        }
-        ClusterStatusSnapshot now = await(status());
+        assertThat(mayStop(nodes.get(2), 2).mayStop()).isTrue();
+        assertThat(mayStop(nodes.get(2), 1).sentence()).startsWith("No: b ");
+    }
 
-        assertThat(holders).containsExactly(2);
-        assertThat(ClusterAdminService.mayStop(now, 2, holders).mayStop()).isTrue();
-        assertThat(ClusterAdminService.mayStop(now, 1, holders).mayStop()).isFalse();
-        assertThat(ClusterAdminService.mayStop(now, 1, holders).sentence()).contains(" b ");
+    @Test
+    void mayStopWaitsForANodeThatIsStarting() {
+        starting.add(1);
+        List<StopTurns> nodes = NODES.stream().map(this::start).toList();
+
+        assertThat(mayStop(nodes.get(2), 2).sentence()).startsWith("No: a ");
+        assertThat(mayStop(nodes.get(2), 1).mayStop()).isTrue();
+    }
+
+    /// Repeats the check until no message is lost.
+    private MayStopJson mayStop(StopTurns asked, int node) {
+        ClusterStatusSnapshot now = await(status());
+        while (true) {
+            Map<Integer, StopTurns.Phase> phases = await(asked.phases(now));
+            if (phases.keySet().stream()
+                    .allMatch(
+                            id ->
+                                    phases.get(id) != StopTurns.Phase.STARTING
+                                            || starting.contains(id))) {
+                return ClusterAdminService.mayStop(now, node, phases);
+            }
+        }
     }
 
     @Test
