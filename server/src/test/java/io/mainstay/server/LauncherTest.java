@@ -198,8 +198,18 @@ class LauncherTest {
     }
 
     @Test
+    void commandsThatBecomeANodeGetItsFlags(@TempDir Path program) throws Exception {
+        for (String line :
+                List.of("restore --follow", "restore --data D --follow", "promote --drill=D")) {
+            assertThat(launchedCommand(program, Map.of(), List.of(line.split(" "))))
+                    .contains("ExitOnOutOfMemoryError")
+                    .doesNotContain("TieredStopAtLevel");
+        }
+    }
+
+    @Test
     void commandsThatLoadTheStoredStateGetTheMemoryOfANode(@TempDir Path program) throws Exception {
-        for (String line : List.of("restore FILE", "cluster recover", "user init")) {
+        for (String line : List.of("restore FILE", "promote", "cluster recover", "user init")) {
             List<String> command = List.of(line.split(" "));
 
             assertThat(launchedCommand(program, Map.of("MAINSTAY_MEMORY", "2g"), command))
