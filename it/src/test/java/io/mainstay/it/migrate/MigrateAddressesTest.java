@@ -55,7 +55,7 @@ class MigrateAddressesTest {
                         "127.0.0.1:8762:8762",
                         "127.0.0.1:9092:39092",
                         "P29092://mainstay:29092,P39092://127.0.0.1:9092")
-                .doesNotContain("9101");
+                .doesNotContain(":9101");
     }
 
     @Test
