@@ -23,7 +23,9 @@ public record StopTurnWaiter(StopTurns turns, Duration timeout, Clock clock) {
         if (timeout.isZero()) {
             return;
         }
-        LOG.info("Waiting for a turn to stop, for at most {} ms", timeout.toMillis());
+        LOG.info(
+                "Waiting for a turn to stop, for at most {} ms; 'mainstay cluster may-stop' shows what it waits for",
+                timeout.toMillis());
         CompletableFuture<Boolean> isInTime =
                 new CompletableFuture<Boolean>()
                         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -48,8 +48,8 @@ final class StopHook {
     }
 
     private void handle(AdminRequest request) throws BadRequestException {
-        long delayMs = seconds(request, "delay") * POLL_MS;
-        long waitMs = seconds(request, "wait") * POLL_MS;
+        long delayMs = request.query("delay", 0, 0, MAX_SECONDS) * POLL_MS;
+        long waitMs = request.query("wait", 0, 0, MAX_SECONDS) * POLL_MS;
         Vertx vertx = Vertx.currentContext().owner();
         long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs + waitMs);
         // A kubelet stops the container as soon as the hook's connection closes.
@@ -63,10 +63,6 @@ final class StopHook {
                             isSafe ? "may stop\n" : "may not stop\n");
                 };
         vertx.setTimer(Math.max(1, delayMs), _ -> poll(vertx, request, endNanos, respond));
-    }
-
-    private static int seconds(AdminRequest request, String name) throws BadRequestException {
-        return request.query(name, "0").equals("0") ? 0 : request.query(name, 1, MAX_SECONDS);
     }
 
     private void poll(Vertx vertx, AdminRequest request, long endNanos, Consumer<Boolean> respond) {

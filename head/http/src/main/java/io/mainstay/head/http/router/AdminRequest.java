@@ -66,17 +66,22 @@ public record AdminRequest(
     /// @param defaultValue the result if the parameter is missing
     /// @throws BadRequestException if the value is not between 1 and `max`
     public int query(String name, int defaultValue, int max) throws BadRequestException {
+        return query(name, defaultValue, 1, max);
+    }
+
+    /// Like [#query(String, int, int)], with another minimum.
+    public int query(String name, int defaultValue, int min, int max) throws BadRequestException {
         String value = query(name, "" + defaultValue);
         try {
             int number = Integer.parseInt(value);
-            if (number >= 1 && number <= max) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
             // Rejected below, like a number out of range.
         }
         throw new BadRequestException(
-                name, name + " has an invalid value: '" + value + "'", "1 to " + max);
+                name, name + " has an invalid value: '" + value + "'", min + " to " + max);
     }
 
     /// Returns whether a query parameter is `true`.
