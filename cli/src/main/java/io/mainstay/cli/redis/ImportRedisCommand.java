@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CaTrustLoader;
 import io.mainstay.cli.CliException;
+import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.QuantityFormatter;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 
 /// `mainstay redis import`
@@ -125,7 +127,14 @@ final class ImportRedisCommand extends AdminCommand {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    outcome + ": cannot read from " + address + ": " + e.getMessage(),
+                    outcome
+                            + ": cannot read from "
+                            + address
+                            + ": "
+                            + e.getMessage()
+                            + (isHandshakeFailure(e)
+                                    ? "; give the source's CA with --redis-ca"
+                                    : ""),
                     e);
         } catch (CliException e) {
             throw new CliException(e.exitCode(), outcome + ": " + e.getMessage(), e);
@@ -145,6 +154,10 @@ final class ImportRedisCommand extends AdminCommand {
                         : Map.of("copied", report.copiedKeys),
                 summary);
         return ExitCode.OK;
+    }
+
+    private static boolean isHandshakeFailure(Exception e) {
+        return e instanceof SSLHandshakeException || e.getCause() instanceof SSLHandshakeException;
     }
 
     private @Nullable SSLSocketFactory tls() {
@@ -168,6 +181,9 @@ final class ImportRedisCommand extends AdminCommand {
     private void copy(RedisSourceConnection source, AdminClient client) {
         Map<String, String> info = source.info();
         checkSource(info);
+        if (skipExisting && info.get("mainstay_namespace") instanceof String home) {
+            requireSameNamespace(home, client);
+        }
         Map<Integer, RedisImportTarget> targets = new TreeMap<>();
         selectDatabases(info)
                 .forEach(
@@ -223,6 +239,19 @@ final class ImportRedisCommand extends AdminCommand {
             report.warnings.add(
                     "the source is one node of a cluster; import each of the other masters with --merge");
         }
+    }
+
+    /// The login selects the namespace of a Mainstay source, whereas `--namespace` selects the target.
+    private void requireSameNamespace(String home, AdminClient client) {
+        Object target =
+                namespace.selected() instanceof String selected
+                        ? selected
+                        : CliJson.member(client.get("/session"), "home");
+        require(
+                home.equals(target),
+                ExitCode.USAGE,
+                "the login at the source reads the namespace '%s', but the target is '%s'. Give a --redis-user whose home is '%2$s'"
+                        .formatted(home, target));
     }
 
     private Map<Integer, Integer> selectDatabases(Map<String, String> info) {

@@ -18,7 +18,6 @@ import io.mainstay.it.InProcessCli;
 import io.mainstay.it.rocketmq.stock.StockClients;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.server.backup.BackupRestorer;
-import io.mainstay.server.directory.DrillMarker;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.TestHttp;
@@ -122,9 +121,8 @@ class UndoTest {
         cli("backup " + backup);
         Path data = directory.resolve("drill/data");
         try (InputStream in = Files.newInputStream(backup)) {
-            BackupRestorer.restoreInto(data, in, "backup");
+            BackupRestorer.restoreInto(data, in, "backup", true);
         }
-        DrillMarker.write(data);
         drill = EmbeddedNode.start(data.getParent());
     }
 
@@ -237,6 +235,13 @@ class UndoTest {
             cli("redis split 2");
             restoreDrill();
             keys.forEach(redis::del);
+            assertThat(
+                            run(
+                                            production.httpUrl(),
+                                            "redis import --skip-existing --namespace shop 127.0.0.1:"
+                                                    + drill.redisPort())
+                                    .err())
+                    .contains("reads the namespace 'default', but the target is 'shop'");
             assertThat(cli("redis import --skip-existing 127.0.0.1:" + drill.redisPort()))
                     .contains("copied 4 keys");
             assertThat(keys).map(redis::get).containsOnly("old");

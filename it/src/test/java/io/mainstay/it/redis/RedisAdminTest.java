@@ -206,7 +206,7 @@ class RedisAdminTest {
                 .isEqualTo("+OK | +OK | +OK");
         String untrusted = "redis import rediss://127.0.0.1:" + port + " --redis-user reader";
         String trusted = untrusted + " --redis-ca " + tls.certificate();
-        cli(ExitCode.FAILED, untrusted);
+        assertThat(cli(ExitCode.FAILED, untrusted)).contains("--redis-ca");
         cli(ExitCode.AUTH, trusted);
 
         CliRunner.Result result =

@@ -161,7 +161,8 @@ final class InfoCommands {
                     Stream.of(
                             "connected_clients:" + head.connections().size(),
                             "maxclients:" + head.maxConnections(),
-                            "blocked_clients:" + keyspace.blockedClients());
+                            "blocked_clients:" + keyspace.blockedClients(),
+                            "mainstay_namespace:" + connection.login().namespace());
             case "Memory" -> memory(connection, keyspace);
             case "CPU" ->
                     Stream.of(
