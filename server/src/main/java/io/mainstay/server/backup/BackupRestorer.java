@@ -200,14 +200,8 @@ public final class BackupRestorer {
             String name,
             @Nullable BackupShare share)
             throws IOException {
-        requireUnused(directory);
-        Platform platform = RealPlatform.at(directory);
-        try (Closeable lock = platform.disk().tryLock("lock")) {
-            if (lock == null) {
-                throw new IOException(
-                        "Data directory %s is in use by a node or another restore"
-                                .formatted(directory));
-            }
+        try (Closeable _ = lockUnused(directory)) {
+            Platform platform = RealPlatform.at(directory);
             clear(directory);
             long free = platform.disk().usableBytes();
             long needed = share == null ? header.bytes() : share.bytes() + header.segmentBytes();
@@ -218,6 +212,16 @@ public final class BackupRestorer {
             }
             new BackupRestorer(platform, content, header, share).run();
         }
+    }
+
+    /// Locks a directory for a restore; see [#requireUnused].
+    public static Closeable lockUnused(Path directory) throws IOException {
+        requireUnused(directory);
+        if (RealPlatform.at(directory).disk().tryLock("lock") instanceof Closeable lock) {
+            return lock;
+        }
+        throw new IOException(
+                "Data directory %s is in use by a node or another restore".formatted(directory));
     }
 
     /// @throws IOException with a user-facing message if nothing can be restored into the directory

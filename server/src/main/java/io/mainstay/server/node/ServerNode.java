@@ -49,12 +49,9 @@ import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Discards;
-import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.archive.NodeArchive;
 import io.mainstay.server.archive.PromotionWatch;
-import io.mainstay.server.backup.BackupScheduler;
-import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.config.DrillSettings;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
@@ -87,9 +84,7 @@ import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.migrate.apply.StartupPlan;
-import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.NodeTiering;
-import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.trace.NodeTracing;
 import io.mainstay.server.traffic.ClusterTrafficCollector;
 import io.vertx.core.Vertx;
@@ -323,18 +318,11 @@ public final class ServerNode implements StartedNode {
         HistorySampler sampler =
                 new HistorySampler(history, core, services.get(MessagingTotals.class), alarm);
         parts.add(sampler);
-        NodeBackupWriter backupWriter =
-                new NodeBackupWriter(
-                        config.dataDir(),
-                        core.cluster().name(),
-                        VersionCommand.version(),
-                        core.groups(),
-                        core.journal(),
-                        core.platform(),
-                        services);
-        parts.add(backupWriter);
-        NodeArchive archive = startArchive(config, core, backupWriter);
-        NodeArchive.register(archive, services.get(HealthChecks.class), metrics);
+        NodeBackups backups = new NodeBackups(config, core, parts);
+        NodeArchive archive =
+                backups.startArchive(
+                        metrics,
+                        reason -> shutdownRequested.complete(new NodeStartException(reason)));
         ClusterStatusCollector collector =
                 new ClusterStatusCollector(
                         core.cluster(),
@@ -359,7 +347,7 @@ public final class ServerNode implements StartedNode {
                         vitals,
                         () -> notes(sampler, core, archive),
                         clockSkew::skewMessage,
-                        startBackupScheduler(config, core, backupWriter));
+                        backups.startScheduler());
         parts.add(
                 core.platform()
                         .threads()
@@ -402,7 +390,7 @@ public final class ServerNode implements StartedNode {
                         core,
                         core.cluster().name(),
                         config.values().number("amqp.max-connections")));
-        services.register(NodeBackup.class, backupWriter);
+        services.register(NodeBackup.class, backups.writer());
         services.register(FeatureEventLoops.class, httpLoops);
         ClusterTrafficCollector.start(services, core.cluster().name(), traffic);
         registerOutboundServices(config, core, httpLoops.of(FeatureEventLoops.Feature.ADMIN));
@@ -530,54 +518,6 @@ public final class ServerNode implements StartedNode {
                                 "mainstay-replacements",
                                 ReplacementReconciler.TICK_INTERVAL,
                                 replacements::tick));
-    }
-
-    private @Nullable NodeArchive startArchive(
-            NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) throws IOException {
-        if (!ArchiveSettings.isConfigured(config.values())) {
-            return null;
-        }
-        NodeArchive archive =
-                new NodeArchive(
-                        config.values(),
-                        core,
-                        core.services(),
-                        backupWriter,
-                        reason -> shutdownRequested.complete(new NodeStartException(reason)));
-        parts.add(archive);
-        return archive;
-    }
-
-    /// Starts scheduled backups if they are configured. Returns a supplier of the last failure
-    /// reason.
-    private Supplier<String> startBackupScheduler(
-            NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
-        Optional<BackupScheduler.Plan> plan =
-                BackupScheduler.Plan.of(
-                        config.values(),
-                        core.services()
-                                .find(ObjectStore.class)
-                                .map(store -> RetryingObjectStore.of(store, core.platform()))
-                                .orElse(null),
-                        core.groups().clusterId());
-        Optional<BackupScheduler> scheduler =
-                plan.map(
-                        each ->
-                                BackupScheduler.start(
-                                        each,
-                                        core.cluster().name(),
-                                        backupWriter,
-                                        core.platform().clock(),
-                                        core.platform().threads()));
-        scheduler.ifPresent(parts::add);
-        core.services()
-                .get(HealthChecks.class)
-                .addNodeCheck(
-                        "backup-old",
-                        "A scheduled backup is more than six hours overdue",
-                        "Search the log for 'backup', and check the destination and the clock.",
-                        () -> scheduler.map(BackupScheduler::overdue).orElse(List.of()));
-        return () -> scheduler.map(BackupScheduler::failure).orElse("");
     }
 
     private static NodeHealth createHealth(

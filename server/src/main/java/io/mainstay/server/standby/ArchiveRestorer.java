@@ -54,14 +54,8 @@ public final class ArchiveRestorer {
 
     /// Runs the work with the directory locked and marked as unfinished, and empties it if that fails.
     static void fillEmptyDirectory(Path directory, Work work) throws IOException {
-        BackupRestorer.requireUnused(directory);
-        Disk disk = RealPlatform.at(directory).disk();
-        try (Closeable lock = disk.tryLock("lock")) {
-            if (lock == null) {
-                throw new IOException(
-                        "Data directory %s is in use by a node or another restore"
-                                .formatted(directory));
-            }
+        try (Closeable _ = BackupRestorer.lockUnused(directory)) {
+            Disk disk = RealPlatform.at(directory).disk();
             disk.open(BackupRestorer.UNFINISHED_MARKER, true).close();
             disk.syncDirectory("");
             BackupRestorer.deleteAllExcept(directory, BackupRestorer.UNFINISHED_MARKER);
