@@ -9,6 +9,9 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.consul.ConsulClient;
 import io.mainstay.it.system.restore.RestoreWitness;
 import io.mainstay.platform.sim.LongTest;
+import io.mainstay.server.archive.ArchiveStore;
+import io.mainstay.server.archive.PromotionMarkers;
+import io.mainstay.server.objectstore.DirectoryObjectStore;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.SeaweedFs;
@@ -247,6 +250,49 @@ class StandbyFaultsTest {
         try (EmbeddedNode promoted = EmbeddedNode.start(directory.resolve("standby"))) {
             assertThat(get(promoted)).isEqualTo("after the drill");
         }
+    }
+
+    @Test
+    void finalCutOfAnAbandonedPromotionConfirmsNoLaterOne() throws Exception {
+        TestArchive archive = new TestArchive(directory);
+        Path home = directory.resolve("source");
+        try (EmbeddedNode source = EmbeddedNode.start(home, archive.settings())) {
+            archive.awaitRestorePoint(source);
+            archive.createStandby("standby", "");
+            try (ArchiveStore store =
+                    new ArchiveStore(new DirectoryObjectStore(archive.directory()), "")) {
+                new PromotionMarkers(store.select(null)).request(1);
+            }
+            Conditions.await(
+                    "the problem",
+                    TIMEOUT,
+                    () ->
+                            TestHttp.get(source.httpUrl() + "/api/v1/overview")
+                                    .body()
+                                    .contains("promotion of a standby"));
+            archive.awaitRestorePoint(source);
+        }
+        Files.delete(archive.objects("promotion").getFirst());
+        Files.delete(home.resolve("data/superseded"));
+        try (EmbeddedNode isolated = EmbeddedNode.start(home)) {
+            set(isolated, "lost");
+            assertThat(CliJson.member(archive.run("promote --data standby/data"), "lossless"))
+                    .isEqualTo(false);
+        }
+    }
+
+    @Test
+    void standbyReportsItsPositionWithoutTheArchive() throws Exception {
+        TestArchive archive = new TestArchive(directory);
+        try (EmbeddedNode source =
+                EmbeddedNode.start(directory.resolve("source"), archive.settings())) {
+            archive.awaitRestorePoint(source);
+            archive.createStandby("standby", "");
+        }
+        Files.move(archive.directory(), directory.resolve("unmounted"));
+        CliRunner.Result listed = archive.tryRun("restore --list --data standby/data");
+        assertThat(listed.out()).contains("The standby in");
+        assertThat(listed.exitCode()).isOne();
     }
 
     private static Instant position(TestArchive archive) throws Exception {

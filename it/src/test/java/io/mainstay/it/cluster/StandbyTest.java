@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.EmbeddedNode;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Tag;
@@ -16,14 +15,12 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Follows a cluster's archive with a standby, and promotes it.
 @Tag("standby")
 class StandbyTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir Path directory;
 
@@ -52,14 +49,7 @@ class StandbyTest {
         TestArchive archive = new TestArchive(directory);
         try (var source = TestCluster.embedded(directory, 3, archive.settings())) {
             archive.awaitRestorePoint(source.node(1));
-            archive.createStandby("standby", "");
-            CompletableFuture<NodeProcess> standby =
-                    CompletableFuture.supplyAsync(
-                            () ->
-                                    NodeProcess.start(
-                                            directory.resolve("standby"), archive.settings()),
-                            task -> Thread.ofPlatform().daemon().start(task));
-            try {
+            try (FollowerProcess standby = new FollowerProcess(archive, "standby", "")) {
                 CrossGroupLoad.Progress committed;
                 try (CrossGroupLoad load = new CrossGroupLoad(source.node(2))) {
                     committed = load.advance();
@@ -67,19 +57,23 @@ class StandbyTest {
                 CompletableFuture<Long> counted = countUntilStopped(source.node(3));
                 archive.awaitRestorePoint(source.node(1));
 
+                assertThat(
+                                archive.tryRun(
+                                                "promote --planned --data standby/data -X tls.certificate=none.pem -X tls.key=none.pem")
+                                        .err())
+                        .contains("could not serve", "none.pem");
+                assertThat(archive.objects("promotion")).isEmpty();
+
                 Object promoted = archive.run("promote --planned --data standby/data");
                 assertThat(CliJson.member(promoted, "lossless")).isEqualTo(true);
-                NodeProcess serving = standby.get(2, TimeUnit.MINUTES);
+                standby.awaitServing();
                 long acknowledged = counted.get(2, TimeUnit.MINUTES);
                 assertThat(acknowledged).isPositive();
-                try (Jedis redis = redis(serving)) {
+                try (Jedis redis = redis(standby)) {
                     assertThat(Long.parseLong(redis.get("counter")))
                             .isBetween(acknowledged, acknowledged + 1);
                 }
-                CrossGroupLoad.assertWhole(serving, committed);
-            } finally {
-                // Ends a follower that was never promoted, too.
-                standby.thenAccept(NodeProcess::close).exceptionally(_ -> null).join();
+                CrossGroupLoad.assertWhole(standby, committed);
             }
         }
         assertThatThrownBy(() -> EmbeddedNode.start(directory.resolve("n1")))

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 
 /// A log archive of a test, and the commands that read it.
 ///
-/// @param place the settings that say where it is
-record TestArchive(Path home, List<String> place) {
+/// @param place the settings that say where it is, and may replace the short interval
+public record TestArchive(Path home, List<String> place) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    TestArchive(Path home) {
+    public TestArchive(Path home) {
         this(home, List.of("archive.directory=" + home.resolve("archive")));
     }
 
@@ -32,8 +32,8 @@ record TestArchive(Path home, List<String> place) {
         return home.resolve("archive");
     }
 
-    String[] settings(String... more) {
-        return Stream.of(place, List.of("archive.interval-ms=500"), List.of(more))
+    public String[] settings(String... more) {
+        return Stream.of(List.of("archive.interval-ms=500"), place, List.of(more))
                 .flatMap(List::stream)
                 .toArray(String[]::new);
     }
@@ -51,7 +51,7 @@ record TestArchive(Path home, List<String> place) {
     }
 
     /// Returns the JSON output of a command that must succeed.
-    Object run(String command) throws Exception {
+    public Object run(String command) throws Exception {
         CliRunner.Result result = tryRun(command + " -o json");
         assertThat(result.exitCode()).as(result.toString()).isZero();
         return CliJson.parse(result.out());
@@ -59,7 +59,7 @@ record TestArchive(Path home, List<String> place) {
 
     /// Waits for a restore point that has everything acknowledged before the call, and returns a
     /// time that selects it.
-    Instant awaitRestorePoint(TestNode node) {
+    public Instant awaitRestorePoint(TestNode node) {
         // The cut of the first point with a later time may have begun earlier.
         awaitPointAfter(node, awaitPointAfter(node, Instant.now()));
         Instant time = Instant.now();
@@ -95,23 +95,7 @@ record TestArchive(Path home, List<String> place) {
 
     /// Creates a standby in `HOME/data`, and kills its process.
     void createStandby(String standbyHome, String options) throws Exception {
-        CliRunner.RunningCommand follower =
-                start("restore --follow --data %s/data %s".formatted(standbyHome, options).strip());
-        try {
-            Conditions.await(
-                    "the standby",
-                    TIMEOUT,
-                    () ->
-                            !follower.process().isAlive()
-                                    || Files.exists(
-                                            home.resolve(
-                                                    standbyHome + "/data/standby/follow.lock")));
-            assertThat(follower.process().isAlive())
-                    .as(Files.readString(follower.errFile()))
-                    .isTrue();
-        } finally {
-            follower.process().destroyForcibly().waitFor();
-        }
+        new FollowerProcess(this, standbyHome, options).close();
     }
 
     /// Lists the archive's objects of one kind, such as `logs`, oldest first.

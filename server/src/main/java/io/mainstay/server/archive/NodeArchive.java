@@ -119,7 +119,7 @@ public final class NodeArchive implements AutoCloseable {
         }
     }
 
-    /// Registers the alarm and the metric, also of a node without an archive.
+    /// Registers the alarms and the metric, also of a node without an archive.
     public static void register(
             @Nullable NodeArchive archive, HealthChecks checks, MetricRegistry metrics) {
         Supplier<List<String>> problems = archive == null ? List::of : archive::problems;
@@ -128,6 +128,14 @@ public final class NodeArchive implements AutoCloseable {
                 "The log archive is not current",
                 "Check that every node can write the archive; search the log for 'archive'. Writes are not affected.",
                 problems);
+        checks.addNodeCheck(
+                "superseded",
+                "This node has stopped serving for the promotion of a standby",
+                "Run 'mainstay promote' at the standby until it succeeds; the manual's page on standbys says how to abandon the promotion.",
+                () ->
+                        archive != null && archive.node.groups().isFrozen()
+                                ? List.of("cluster " + archive.node.groups().clusterId())
+                                : List.of());
         metrics.gauges(
                 Metric.of(
                                 "mainstay.archive.age",
@@ -160,7 +168,7 @@ public final class NodeArchive implements AutoCloseable {
     /// Returns the line for `mainstay status`.
     public String describe() {
         return archiver.restorePointMs() == 0
-                ? "The log archive has no restore point yet"
+                ? "No restore point of the log archive is known yet"
                 : "The newest restore point of the log archive is %d s old"
                         .formatted(ageMs() / 1_000);
     }

@@ -13,15 +13,16 @@ import java.nio.ByteBuffer;
 /// calls block.
 ///
 /// ```
-/// promotion/requested   standby id (8)                                    the cluster stops its writes
-/// promotion/done        standby id (8) | parts (4) | term (4) | number (8)   its nodes exit
+/// promotion/requested   standby id (8)                                                       the cluster stops its writes
+/// promotion/done        standby id (8) | parts (4) | term (4) | number (8) | confirmed (1)   its nodes exit
 /// ```
 public record PromotionMarkers(LogArchive archive) {
-    private static final int OUTCOME_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int OUTCOME_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
 
     /// @param parts the number of nodes of which the standby consists
     /// @param point the restore point from which the new cluster continues
-    public record Outcome(long standby, int parts, PointId point) {}
+    /// @param isConfirmed whether the old cluster had stopped its writes for good at that point
+    public record Outcome(long standby, int parts, PointId point, boolean isConfirmed) {}
 
     /// Returns the common prefix of their keys.
     public String prefix() {
@@ -43,7 +44,8 @@ public record PromotionMarkers(LogArchive archive) {
                 ? new Outcome(
                         bytes.getLong(),
                         bytes.getInt(),
-                        new PointId(bytes.getInt(), bytes.getLong()))
+                        new PointId(bytes.getInt(), bytes.getLong()),
+                        bytes.get() != 0)
                 : null;
     }
 
@@ -54,7 +56,8 @@ public record PromotionMarkers(LogArchive archive) {
                         .putLong(outcome.standby)
                         .putInt(outcome.parts)
                         .putInt(outcome.point.term())
-                        .putLong(outcome.point.number()));
+                        .putLong(outcome.point.number())
+                        .put((byte) (outcome.isConfirmed ? 1 : 0)));
     }
 
     private void write(String name, ByteBuffer content) throws IOException {

@@ -154,6 +154,7 @@ final class ArchiveOptions {
 
     /// Does nothing if the directory is that standby already.
     void createStandby(NodeConfig config, ArchiveShare share) throws IOException {
+        PreflightChecks.requireAbleToServe(config, false);
         if (standbyIn(config) instanceof StandbyState state) {
             if (!state.share().equals(share)
                     || (cluster != null && !cluster.equals(state.cluster()))) {
@@ -179,22 +180,32 @@ final class ArchiveOptions {
     void list(NodeConfig config, RestoreReport report) throws IOException {
         List<Object> archives = new ArrayList<>();
         List<String> lines = new ArrayList<>();
+        StandbyState standby = standbyIn(config);
+        IOException failure = null;
         try (ArchiveStore store = ArchiveStore.open(config.values())) {
             for (String id :
                     cluster == null ? store.clusters() : List.of(store.select(cluster).cluster())) {
                 archives.add(describeArchive(store.of(id), lines));
             }
+        } catch (IOException e) {
+            if (standby == null) {
+                throw e;
+            }
+            // The standby's position decides on a promotion without the archive.
+            failure = e;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("archives", archives);
-        if (standbyIn(config) instanceof StandbyState state
-                && state.point() instanceof ArchivePoint point) {
+        if (standby instanceof StandbyState state && state.point() instanceof ArchivePoint point) {
             fields.put("standby", fields(point, state.share()));
             lines.add(
                     "The standby in %s has %s."
                             .formatted(config.dataDir(), describe(point, state.share())));
         }
         report.print(fields, String.join(System.lineSeparator(), lines));
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     private static Map<String, Object> describeArchive(LogArchive archive, List<String> lines)

@@ -38,6 +38,23 @@ final class PreflightChecks {
         return new PreflightChecks(config).checkAll();
     }
 
+    /// Rejects a standby whose node could not start, while the old cluster is still unaffected. Ports
+    /// are not checked, because that cluster may hold them.
+    ///
+    /// @param checksAddress false before the promotion, since the address may move with it
+    static void requireAbleToServe(NodeConfig config, boolean checksAddress) throws IOException {
+        PreflightChecks checks = new PreflightChecks(config);
+        TlsFileValidator.findProblem(config).ifPresent(checks.problems::add);
+        if (checksAddress) {
+            checks.checkAddress();
+        }
+        if (!checks.problems.isEmpty()) {
+            throw new IOException(
+                    "The standby could not serve with this configuration: "
+                            + String.join("; ", checks.problems));
+        }
+    }
+
     private Result checkAll() {
         TlsFileValidator.findProblem(config).ifPresent(problems::add);
         DataDirectoryValidator.findProblem(config.dataDir()).ifPresent(problems::add);

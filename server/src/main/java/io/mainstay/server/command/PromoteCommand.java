@@ -127,9 +127,10 @@ public final class PromoteCommand implements Callable<Integer> {
                 isPlanned
                         ? Promotion.Mode.PLANNED
                         : isOffline ? Promotion.Mode.OFFLINE : Promotion.Mode.FAILOVER;
+        PreflightChecks.requireAbleToServe(config, true);
         Promotion.Result result = new Promotion(config, report::printNotice).promote(mode);
         ArchivePoint point = result.point();
-        boolean isLossless = point.cut().isFinal() && point.cut().warning().isEmpty();
+        boolean isLossless = result.isConfirmed() && point.cut().warning().isEmpty();
         Map<String, Object> fields = ArchiveOptions.fields(point, result.share());
         RestoreReport.warnOfMissingObjects(config, result.evictedSegments(), fields);
         fields.put("data", config.dataDir().toString());
@@ -143,16 +144,16 @@ public final class PromoteCommand implements Callable<Integer> {
                                 .formatted(
                                         config.dataDir(),
                                         ArchiveOptions.describe(point, result.share())),
-                        describeLoss(point, isLossless),
+                        describeLoss(result.isConfirmed(), isLossless),
                         EFFECTS,
                         describeNextStep(config, result)));
     }
 
-    private String describeLoss(ArchivePoint point, boolean isLossless) {
+    private static String describeLoss(boolean isConfirmed, boolean isLossless) {
         if (isLossless) {
             return "The old cluster has stopped, and no acknowledged write is lost.";
         }
-        return point.cut().isFinal()
+        return isConfirmed
                 ? "The old cluster has stopped, but some of its raft groups were unavailable."
                 : "Later writes are lost. The old cluster has not confirmed that it has stopped: keep clients away from it.";
     }
@@ -164,7 +165,8 @@ public final class PromoteCommand implements Callable<Integer> {
         String start =
                 result.hasFollower()
                         ? "The standby's process now starts the node."
-                        : "Start the node with: mainstay start --data " + config.dataDir();
+                        : "Start the node with the same configuration: mainstay start --data "
+                                + config.dataDir();
         return result.share().isWhole()
                 ? start
                 : start

@@ -80,7 +80,7 @@ record RestoreReport(CommandLine command, OutputFormat format) {
 
     private static String resumeNotice(NodeConfig config, RestoreVerifier.Contents contents) {
         if (DrillMarker.exists(config.dataDir())) {
-            return "%nIt is a drill. Start it with: mainstay start --data %s"
+            return "%nIt is a drill. Start it with the same configuration: mainstay start --data %s"
                     .formatted(config.dataDir());
         }
         if (contents.openTransactions() == 0 && contents.jobs() == 0) {

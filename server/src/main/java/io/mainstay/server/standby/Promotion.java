@@ -50,10 +50,12 @@ public final class Promotion {
         OFFLINE
     }
 
+    /// @param isConfirmed whether the old cluster acknowledged nothing after the point
     /// @param evictedSegments the objects of tiered storage that the new cluster needs
     /// @param hasFollower whether a process waits to start the node
     public record Result(
             ArchivePoint point,
+            boolean isConfirmed,
             ArchiveShare share,
             List<RemoteSegment> evictedSegments,
             boolean hasFollower) {}
@@ -76,7 +78,7 @@ public final class Promotion {
             try (Closeable _ = locks.awaitDirectory()) {
                 state = readState(config, disk);
                 if (!state.isPromoted()) {
-                    state = (mode == Mode.OFFLINE ? state : takeOver(state, mode)).promoted();
+                    state = mode == Mode.OFFLINE ? state.promoted(false) : takeOver(state, mode);
                     pointOf(state);
                     state.write(disk);
                 }
@@ -95,7 +97,11 @@ public final class Promotion {
             disk.delete(StandbyState.CONVERTED_FILE);
             disk.syncDirectory(DataDirectoryValidator.STANDBY);
             return new Result(
-                    pointOf(state), state.share(), evicted, locks.isHeld(StandbyLocks.FOLLOW));
+                    pointOf(state),
+                    state.isConfirmed(),
+                    state.share(),
+                    evicted,
+                    locks.isHeld(StandbyLocks.FOLLOW));
         }
     }
 
@@ -137,14 +143,15 @@ public final class Promotion {
                 if (state.share().isFirst() && markers.outcome() == null) {
                     decide(standby, markers, mode);
                 }
-                PointId decided = awaitOutcome(markers, state).point();
+                PromotionMarkers.Outcome outcome = awaitOutcome(markers, state);
+                PointId decided = outcome.point();
                 standby.advance(upTo(standby.newPoints(), decided), () -> false);
                 if (!pointOf(standby.state()).id().equals(decided)) {
                     throw new IOException(
                             "The archive lacks restore point %s, at which the promotion was decided"
                                     .formatted(decided));
                 }
-                return standby.state();
+                return standby.state().promoted(outcome.isConfirmed());
             }
         }
     }
@@ -161,16 +168,17 @@ public final class Promotion {
         }
         markers.request(state.id());
         progress.accept("Waiting for the final cut of cluster " + state.cluster());
-        awaitFinalCut(standby, mode);
+        boolean isConfirmed = awaitFinalCut(standby, mode);
         ArchivePoint point = pointOf(standby.state());
-        if (mode == Mode.PLANNED && (!point.cut().isFinal() || !point.cut().warning().isEmpty())) {
+        if (mode == Mode.PLANNED && (!isConfirmed || !point.cut().warning().isEmpty())) {
             throw new IOException(
                     "Cluster %s has archived no complete final cut, and stops serving when it sees the request. Run this command again to wait longer, or without --planned to accept the loss"
                             .formatted(state.cluster()));
         }
         requireOwn(markers, state);
         markers.complete(
-                new PromotionMarkers.Outcome(state.id(), state.share().count(), point.id()));
+                new PromotionMarkers.Outcome(
+                        state.id(), state.share().count(), point.id(), isConfirmed));
     }
 
     /// Keeps a planned switch from stopping a cluster that cannot archive its final cut.
@@ -209,7 +217,11 @@ public final class Promotion {
                         .formatted(markers.archive().cluster(), markers.prefix()));
     }
 
-    private void awaitFinalCut(Standby standby, Mode mode) throws IOException {
+    /// Returns whether the standby has reached one. Only a cut that appears during the wait counts:
+    /// after an earlier one, the promotion may have been abandoned. A stopped cluster repeats it.
+    private boolean awaitFinalCut(Standby standby, Mode mode) throws IOException {
+        standby.advance(standby.newPoints(), () -> false);
+        PointId before = pointOf(standby.state()).id();
         long startedAt = System.nanoTime();
         long heardAt = startedAt;
         PointId newest = PointId.NONE;
@@ -221,11 +233,12 @@ public final class Promotion {
                 newest = names.getLast().id();
                 heardAt = now;
             }
-            ArchivePoint.Cut cut = pointOf(standby.state()).cut();
-            if ((cut.isFinal() && (mode == Mode.FAILOVER || cut.warning().isEmpty()))
+            ArchivePoint point = pointOf(standby.state());
+            boolean isFinal = point.cut().isFinal() && point.id().isAfter(before);
+            if ((isFinal && (mode == Mode.FAILOVER || point.cut().warning().isEmpty()))
                     || now - startedAt > MAX_WAIT.toNanos()
                     || (mode == Mode.FAILOVER && now - heardAt > SILENCE.toNanos())) {
-                return;
+                return isFinal;
             }
             StandbyLocks.sleep(POLL_INTERVAL);
         }

@@ -63,6 +63,7 @@ public final class Standby implements AutoCloseable {
                                     platform.random().nextLong(),
                                     share,
                                     point,
+                                    false,
                                     false)
                             .write(platform.disk());
                 });

@@ -62,7 +62,13 @@ public final class StandbyFollower {
                     return;
                 } else if (state.isPromoted()) {
                     LOG.info("Completing the interrupted promotion of this standby");
-                    new Promotion(config, LOG::info).promote(Promotion.Mode.OFFLINE);
+                    Promotion.Result result =
+                            new Promotion(config, LOG::info).promote(Promotion.Mode.OFFLINE);
+                    LOG.warn(
+                            "Promoted with the state of {}. The old cluster has {}confirmed that it acknowledged nothing later. {}",
+                            Instant.ofEpochMilli(result.point().cut().timeMs()),
+                            result.isConfirmed() ? "" : "not ",
+                            result.point().cut().warning());
                 } else {
                     follow(store);
                 }

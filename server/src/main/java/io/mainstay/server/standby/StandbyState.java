@@ -18,13 +18,15 @@ import java.util.zip.CRC32C;
 /// @param id distinguishes it from other standbys
 /// @param point the restore point that its logs durably reach; null while it restores a base
 /// @param isPromoted whether it has taken over at that point, and follows no longer
+/// @param isConfirmed whether the old cluster confirmed that it acknowledged nothing after that point
 @Encoded
 public record StandbyState(
         String cluster,
         long id,
         ArchiveShare share,
         @Nullable ArchivePoint point,
-        boolean isPromoted) {
+        boolean isPromoted,
+        boolean isConfirmed) {
     public static final FieldCodec<StandbyState> CODEC = FieldCodec.of(StandbyState.class);
 
     static final String FILE = DataDirectoryValidator.STANDBY_STATE;
@@ -33,11 +35,11 @@ public record StandbyState(
     static final String CONVERTED_FILE = DataDirectoryValidator.STANDBY + "/converted";
 
     StandbyState at(@Nullable ArchivePoint reached) {
-        return new StandbyState(cluster, id, share, reached, false);
+        return new StandbyState(cluster, id, share, reached, false, false);
     }
 
-    StandbyState promoted() {
-        return new StandbyState(cluster, id, share, point, true);
+    StandbyState promoted(boolean confirmed) {
+        return new StandbyState(cluster, id, share, point, true, confirmed);
     }
 
     /// Returns null if the directory is no standby.
