@@ -59,7 +59,7 @@ public final class NodeProcess extends TestNode {
         this.flags = List.copyOf(all);
         this.classpath = classpath;
         this.home = home;
-        this.settings = List.copyOf(settings);
+        this.settings = new ArrayList<>(settings);
         this.process = launch();
     }
 
@@ -123,6 +123,12 @@ public final class NodeProcess extends TestNode {
         long start = System.nanoTime();
         process = launch();
         return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    /// Like [#restart()], with `key=value` pairs that override the earlier ones from now on.
+    public Duration restartWith(String... more) {
+        settings.addAll(List.of(more));
+        return restart();
     }
 
     /// Like [#restart()], but runs another release.

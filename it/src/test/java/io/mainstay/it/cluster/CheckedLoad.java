@@ -2,6 +2,7 @@ package io.mainstay.it.cluster;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /// Clients that run in the background and account for every acknowledged write.
 public interface CheckedLoad extends AutoCloseable {
@@ -16,6 +17,12 @@ public interface CheckedLoad extends AutoCloseable {
     /// Describes the latest errors that the clients saw, to explain a lack of progress.
     default String lastFailures() {
         return "not recorded";
+    }
+
+    /// Notes what has been acknowledged so far. The result makes [#verify] accept the loss of
+    /// everything later, and must run while the cluster is down. Empty if this load cannot.
+    default Optional<Runnable> mark() {
+        return Optional.empty();
     }
 
     /// Stops writing, and waits for the writes in flight.

@@ -50,14 +50,15 @@ public final class SeataWorkload extends Workload {
     /// Plants a bug: commits a transaction, and then cancels its branch.
     public void commitAndCancel() throws Exception {
         write(0);
+        acknowledged.add(0);
         application.call("actions/cancel?" + xids.get(0));
     }
 
     @Override
     public void verify() throws Exception {
-        for (var transaction : xids.entrySet()) {
-            boolean isCommitted = commits(transaction.getKey());
-            String xid = transaction.getValue();
+        for (int number : acknowledged) {
+            boolean isCommitted = commits(number);
+            String xid = xids.get(number);
             SeataFixture.awaitStatus(node, xid, isCommitted ? "succeeded" : "failed");
             assertThat(application.call("actions/events?" + xid))
                     .as(xid)

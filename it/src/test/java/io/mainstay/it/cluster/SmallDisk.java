@@ -119,7 +119,11 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     private Path ballast() {
-        return Path.of(
-                "/proc/" + holder.pid() + "/root" + home.toAbsolutePath(), "data", "ballast");
+        return data().resolve("ballast");
+    }
+
+    /// Returns the node's data directory as this process can reach it.
+    public Path data() {
+        return Path.of("/proc/" + holder.pid() + "/root" + home.toAbsolutePath(), "data");
     }
 }

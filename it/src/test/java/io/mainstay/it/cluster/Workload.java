@@ -5,6 +5,7 @@ import io.mainstay.testkit.Conditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +49,11 @@ public abstract class Workload implements CheckedLoad {
     @Override
     public Map<String, Long> progress() {
         return Map.of("writes", (long) acknowledged.size());
+    }
+
+    @Override
+    public final Optional<Runnable> mark() {
+        return Optional.of(Marks.of(acknowledged));
     }
 
     @Override

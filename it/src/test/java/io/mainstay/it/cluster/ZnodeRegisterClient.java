@@ -40,6 +40,12 @@ public final class ZnodeRegisterClient implements AutoCloseable {
         public final AtomicInteger operations = new AtomicInteger();
         final AtomicInteger expired = new AtomicInteger();
         public final List<String> violations = new java.util.concurrent.CopyOnWriteArrayList<>();
+
+        /// Returns an action after which later versions may be lost.
+        public Runnable mark() {
+            int seen = version.get();
+            return () -> version.set(seen);
+        }
     }
 
     private final String addresses;

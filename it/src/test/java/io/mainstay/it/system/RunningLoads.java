@@ -10,8 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +32,7 @@ final class RunningLoads implements AutoCloseable {
     }
 
     private final Map<LoadCatalog, CheckedLoad> loads = new EnumMap<>(LoadCatalog.class);
+    private final Set<CheckedLoad> unchecked = new HashSet<>();
     private final LoadRate rate;
 
     RunningLoads(LoadRate rate) {
@@ -109,6 +114,17 @@ final class RunningLoads implements AutoCloseable {
         }
     }
 
+    /// Marks every load; see [CheckedLoad#mark]. After the result has run, [#verify] skips the
+    /// loads that cannot accept a loss.
+    Runnable mark() {
+        Map<CheckedLoad, Optional<Runnable>> rewinds = new IdentityHashMap<>();
+        loads.values().forEach(load -> rewinds.put(load, load.mark()));
+        return () ->
+                rewinds.forEach(
+                        (load, rewind) ->
+                                rewind.ifPresentOrElse(Runnable::run, () -> unchecked.add(load)));
+    }
+
     /// Returns the failures.
     List<Throwable> stop() {
         return runOnAll(CheckedLoad::stop);
@@ -116,7 +132,12 @@ final class RunningLoads implements AutoCloseable {
 
     /// Returns the failed assertions. Histories report their violations to the context instead.
     List<Throwable> verify() {
-        return runOnAll(CheckedLoad::verify);
+        return runOnAll(
+                load -> {
+                    if (!unchecked.contains(load)) {
+                        load.verify();
+                    }
+                });
     }
 
     private List<Throwable> runOnAll(LoadAction action) {

@@ -9,15 +9,19 @@ import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.system.load.ExtraPorts;
 import io.mainstay.it.system.load.LoadContext;
 import io.mainstay.it.system.load.NodeCondition;
+import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.ProxiedNetwork;
 import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +61,9 @@ final class SystemCluster implements AutoCloseable {
 
     /// @param stepsClock whether [#clock] takes effect, which slows its node
     /// @param slowsDisk whether [#slowDisk] takes effect
-    SystemCluster(Path directory, int diskNode, boolean stepsClock, boolean slowsDisk)
+    /// @param more settings for all nodes
+    SystemCluster(
+            Path directory, int diskNode, boolean stepsClock, boolean slowsDisk, String... more)
             throws Exception {
         clock = new FakeClock(directory.resolve("clock"));
         this.diskNode = diskNode;
@@ -87,7 +93,7 @@ final class SystemCluster implements AutoCloseable {
                         directory,
                         hosts,
                         node -> ports.get(node).settings(ports),
-                        SETTINGS);
+                        Stream.concat(Stream.of(SETTINGS), Stream.of(more)).toArray(String[]::new));
         context = new LoadContext(nodes(), ports, directory, DRAIN_TIMEOUT);
     }
 
@@ -99,6 +105,27 @@ final class SystemCluster implements AutoCloseable {
 
     List<NodeProcess> nodes() {
         return cluster.nodes();
+    }
+
+    /// Forms a new cluster at the addresses of the stopped nodes. The first one, which must not be
+    /// [#diskNode], gets the directory; the others join it with empty ones.
+    void replaceWith(Path data) throws Exception {
+        for (int i = 0; i < SIZE; i++) {
+            BackupRestorer.deleteAllExcept(i == diskNode ? disk.data() : dataOf(i), "");
+        }
+        Files.deleteIfExists(dataOf(0).resolve("lock"));
+        Files.move(data, dataOf(0), StandardCopyOption.REPLACE_EXISTING);
+        NodeProcess first = nodes().getFirst();
+        first.restart();
+        for (NodeProcess node : nodes().subList(1, SIZE)) {
+            node.restartWith(JoinSettings.request(first, network.hosts().getFirst().peerAddress()));
+        }
+        cluster.awaitBalanced();
+        awaitRecovery();
+    }
+
+    private Path dataOf(int node) {
+        return context.directory().resolve(TestCluster.THREE_NAMES.get(node)).resolve("data");
     }
 
     /// Waits until every node reports that all are up and have caught up.

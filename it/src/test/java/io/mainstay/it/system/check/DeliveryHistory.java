@@ -56,6 +56,26 @@ public final class DeliveryHistory {
         arrivals.get(destination).add(new Arrival(number, isRedelivery));
     }
 
+    /// Returns an action after which later writes may be lost, and later arrivals may repeat.
+    public synchronized Runnable mark() {
+        List<Outcome> known = List.copyOf(outcomes);
+        Map<String, Integer> counts = new TreeMap<>();
+        arrivals.forEach((destination, all) -> counts.put(destination, all.size()));
+        return () -> rewind(known, counts);
+    }
+
+    private synchronized void rewind(List<Outcome> known, Map<String, Integer> counts) {
+        for (int number = 0; number < outcomes.size(); number++) {
+            if (outcomes.get(number) == Outcome.ACKNOWLEDGED) {
+                outcomes.set(number, number < known.size() ? known.get(number) : Outcome.UNKNOWN);
+            }
+        }
+        arrivals.forEach(
+                (destination, all) ->
+                        all.subList(counts.get(destination), all.size())
+                                .replaceAll(arrival -> new Arrival(arrival.number, true)));
+    }
+
     /// Returns the acknowledged writes that have not arrived.
     public synchronized List<Integer> missingAt(String destination) {
         Set<Integer> arrived = numbersAt(destination);

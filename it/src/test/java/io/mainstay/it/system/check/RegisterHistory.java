@@ -44,6 +44,17 @@ public final class RegisterHistory {
         return acknowledged.size();
     }
 
+    /// Returns an action after which later writes may be lost.
+    public synchronized Runnable mark() {
+        int count = acknowledged.size();
+        return () -> rewind(count);
+    }
+
+    private synchronized void rewind(int count) {
+        acknowledged.subList(count, acknowledged.size()).clear();
+        highestBySubscriber.clear();
+    }
+
     /// Returns whether a version that was read includes the first `count` acknowledged writes.
     public synchronized boolean includes(int version, int count) {
         int rank = isUnknown(version) ? appliedBy.computeIfAbsent(version, _ -> latest) : version;

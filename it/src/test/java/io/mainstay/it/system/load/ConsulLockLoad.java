@@ -2,6 +2,7 @@ package io.mainstay.it.system.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.cluster.Marks;
 import io.mainstay.it.consul.ConsulClient;
 import io.mainstay.it.system.check.Anomaly;
 import io.mainstay.it.system.check.Violation;
@@ -25,6 +26,7 @@ final class ConsulLockLoad extends LoopingLoad {
 
     ConsulLockLoad(LoadContext context) {
         super(context);
+        onMark(() -> Marks.of(replaced));
         repeat("first holder", this::increment);
         repeat("second holder", this::increment);
     }

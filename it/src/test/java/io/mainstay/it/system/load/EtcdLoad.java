@@ -1,5 +1,6 @@
 package io.mainstay.it.system.load;
 
+import io.mainstay.it.cluster.Marks;
 import io.mainstay.it.etcd.EtcdJsonClient;
 import io.mainstay.it.system.check.Anomaly;
 import io.mainstay.it.system.check.Violation;
@@ -31,6 +32,12 @@ final class EtcdLoad extends LoopingLoad {
 
     EtcdLoad(LoadContext context) {
         super(context);
+        onMark(() -> Marks.of(replaced));
+        onMark(
+                () -> {
+                    long seen = highestSeen.get();
+                    return () -> highestSeen.set(seen);
+                });
         for (String client : List.of("first", "second")) {
             repeat(client + " increments", node -> increment(at(node)));
             repeat(client + " locks", node -> lock(at(node)));

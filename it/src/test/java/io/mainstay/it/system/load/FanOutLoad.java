@@ -30,9 +30,7 @@ final class FanOutLoad extends LoopingLoad {
                 Stream.concat(Stream.of(AUDIT), Stream.of(Protocol.values()).map(Protocol::name))
                         .toList();
         for (Protocol protocol : Protocol.values()) {
-            byPublisher.put(
-                    protocol,
-                    new DeliveryHistory("from-" + protocol, destinations, context::report));
+            byPublisher.put(protocol, deliveries("from-" + protocol, destinations));
             repeat(
                     protocol + " publishes",
                     node -> protocol.connect(node, false),

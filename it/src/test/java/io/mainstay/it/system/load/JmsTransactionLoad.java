@@ -53,7 +53,7 @@ final class JmsTransactionLoad extends LoopingLoad {
                 admin.declare(queues.get(i), i == 0 ? Map.of() : arguments);
             }
         }
-        return new Ledger(queues, new DeliveryHistory(name, queues, context::report));
+        return new Ledger(queues, deliveries(name, queues));
     }
 
     private static void transact(JmsSender sender, Ledger ledger) throws JMSException {

@@ -62,7 +62,7 @@ public final class LoadContext {
         return addresses(",", node -> node.address() + ":" + node.port(listener));
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 

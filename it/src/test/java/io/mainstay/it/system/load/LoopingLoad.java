@@ -1,12 +1,15 @@
 package io.mainstay.it.system.load;
 
 import io.mainstay.it.cluster.CheckedLoad;
+import io.mainstay.it.system.check.DeliveryHistory;
 import io.mainstay.testkit.NodeProcess;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// A load that consists of [ClientLoop]s, each of which must make progress.
@@ -21,6 +24,8 @@ abstract class LoopingLoad implements CheckedLoad {
     private final List<ClientLoop<?>> loops = new ArrayList<>();
     private final List<ClientLoop<?>> paced = new ArrayList<>();
     private final List<AutoCloseable> resources = new ArrayList<>();
+
+    private final List<Supplier<Runnable>> marks = new ArrayList<>();
 
     LoopingLoad(LoadContext context) {
         this.context = context;
@@ -52,6 +57,26 @@ abstract class LoopingLoad implements CheckedLoad {
     final <R extends AutoCloseable> R own(R resource) {
         resources.add(resource);
         return resource;
+    }
+
+    /// Adds a part of [#mark].
+    final void onMark(Supplier<Runnable> mark) {
+        marks.add(mark);
+    }
+
+    /// Returns a new history that reports to the context.
+    final DeliveryHistory deliveries(String subject, List<String> destinations) {
+        DeliveryHistory history = new DeliveryHistory(subject, destinations, context::report);
+        onMark(history::mark);
+        return history;
+    }
+
+    @Override
+    public final Optional<Runnable> mark() {
+        List<Runnable> rewinds = marks.stream().map(Supplier::get).toList();
+        return rewinds.isEmpty()
+                ? Optional.empty()
+                : Optional.of(() -> rewinds.forEach(Runnable::run));
     }
 
     @Override

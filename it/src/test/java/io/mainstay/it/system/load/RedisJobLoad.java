@@ -35,6 +35,7 @@ final class RedisJobLoad extends LoopingLoad {
     RedisJobLoad(LoadContext context) {
         super(context);
         history = new DeliveryHistory(LIST, List.of(LIST), this::onViolation);
+        onMark(history::mark);
         repeat("pushes", RedisJobLoad::connect, this::push);
         consume("pops", RedisJobLoad::connect, this::pop);
     }

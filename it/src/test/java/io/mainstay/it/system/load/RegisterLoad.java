@@ -54,6 +54,7 @@ public final class RegisterLoad extends LoopingLoad {
     RegisterLoad(LoadContext context, String name) {
         super(context);
         history = new RegisterHistory(name, context::report);
+        onMark(history::mark);
     }
 
     static String text(int version) {

@@ -3,6 +3,7 @@ package io.mainstay.it.system.load;
 import com.netflix.discovery.shared.resolver.DefaultEndpoint;
 import com.netflix.discovery.shared.transport.TransportClientFactory;
 
+import io.mainstay.it.cluster.Marks;
 import io.mainstay.it.cluster.NetflixEurekaClient;
 import io.mainstay.it.cluster.RegistryPoller;
 import io.mainstay.it.system.check.Anomaly;
@@ -28,6 +29,7 @@ final class RegistrationLoad extends LoopingLoad {
 
     RegistrationLoad(LoadContext context) {
         super(context);
+        onMark(() -> Marks.of(acknowledged));
         own(transports::shutdown);
         repeat("registrations", this::register);
     }

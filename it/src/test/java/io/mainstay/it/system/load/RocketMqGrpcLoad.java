@@ -39,7 +39,7 @@ final class RocketMqGrpcLoad extends LoopingLoad {
 
     RocketMqGrpcLoad(LoadContext context) throws Exception {
         super(context);
-        history = new DeliveryHistory("rocketmq-grpc", List.of(POPPED, STORED), context::report);
+        history = deliveries("rocketmq-grpc", List.of(POPPED, STORED));
         GrpcClients clients =
                 own(new GrpcClients(context.addresses(";", NodeProcess::rocketMqGrpcAddress)));
         clients.configuration().setRequestTimeout(TIMEOUT);

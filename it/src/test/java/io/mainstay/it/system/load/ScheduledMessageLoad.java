@@ -18,7 +18,7 @@ final class ScheduledMessageLoad extends LoopingLoad {
 
     ScheduledMessageLoad(LoadContext context) throws Exception {
         super(context);
-        history = new DeliveryHistory("jms-scheduled", List.of(QUEUE), context::report);
+        history = deliveries("jms-scheduled", List.of(QUEUE));
         try (QueueAdmin admin = QueueAdmin.connect(context.nodes().getFirst())) {
             admin.declare(QUEUE, Map.of());
         }

@@ -23,7 +23,7 @@ final class ZnodeMultiLoad extends LoopingLoad {
 
     ZnodeMultiLoad(LoadContext context) throws Exception {
         super(context);
-        history = new DeliveryHistory("zookeeper-multi", PARENTS, context::report);
+        history = deliveries("zookeeper-multi", PARENTS);
         try (ZooKeeper client = connect(context.nodes().getFirst())) {
             create(client, "", CreateMode.PERSISTENT);
         }

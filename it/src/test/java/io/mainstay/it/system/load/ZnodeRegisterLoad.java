@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Checks that the writes and synced reads of several [ZnodeRegisterClient]s are linearizable, and
 /// that each has its ephemeral znode at the end.
@@ -36,6 +37,11 @@ final class ZnodeRegisterLoad implements CheckedLoad {
     @Override
     public Map<String, Long> progress() {
         return Map.of("operations", register.operations.longValue());
+    }
+
+    @Override
+    public Optional<Runnable> mark() {
+        return Optional.of(register.mark());
     }
 
     /// Leaves the clients running, because they check each response when it arrives.
