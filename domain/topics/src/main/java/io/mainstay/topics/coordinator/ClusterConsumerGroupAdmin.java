@@ -141,9 +141,6 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     @Override
     public CompletableFuture<List<Group>> list() {
-        if (rpc.transport().others().isEmpty()) {
-            return local.list();
-        }
         return gather(ConsumerGroupRpcs.LIST_IN_PARTITIONS)
                 .thenApply(ClusterConsumerGroupAdmin::sorted);
     }
