@@ -25,6 +25,17 @@ class PlantedHistoryBugsTest {
                 .collect(Collectors.joining(" and "));
     }
 
+    @Test
+    void onlyWritesAfterAMarkMayBeLost() {
+        DeliveryHistory history = new DeliveryHistory("queue", List.of("a"), violations::add);
+        history.acknowledge(history.begin());
+        Runnable rewind = history.mark();
+        history.acknowledge(history.begin());
+        rewind.run();
+
+        assertThat(history.missingAt("a")).containsExactly(0);
+    }
+
     /// Writes 0 and 2 are acknowledged, 1 is unknown and 3 is aborted. `r` marks a redelivery.
     @ParameterizedTest
     @CsvSource({
