@@ -62,7 +62,14 @@ public final class StandbyBench implements Callable<Integer> {
             description = "Data that is added before the failover (default: ${DEFAULT-VALUE})")
     private int storedMib = 1_024;
 
+    @Option(
+            names = "--archive-parent",
+            description =
+                    "Directory in which the archive is created, to keep it off the nodes' disk (default: the temporary one)")
+    private Path archiveParent = Path.of(System.getProperty("java.io.tmpdir"));
+
     private Path directory = Path.of("");
+    private Path archive = Path.of("");
 
     /// A cluster with its clients.
     private static final class Site implements AutoCloseable {
@@ -100,6 +107,7 @@ public final class StandbyBench implements Callable<Integer> {
             return 2;
         }
         directory = Files.createTempDirectory("mainstay-bench");
+        archive = Files.createTempDirectory(archiveParent, "mainstay-archive");
         try (Site archiving = start("archiving", archiveSetting())) {
             try (Site plain = start("plain")) {
                 compare(plain, archiving);
@@ -107,11 +115,12 @@ public final class StandbyBench implements Callable<Integer> {
             failOver(archiving);
         }
         Utils.delete(directory.toFile());
+        Utils.delete(archive.toFile());
         return 0;
     }
 
     private String archiveSetting() {
-        return "archive.directory=" + directory.resolve("archive");
+        return "archive.directory=" + archive;
     }
 
     private Site start(String name, String... settings) throws Exception {
