@@ -11,6 +11,7 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 record LostOffsetRewinder(TopicNamespaces namespaces) {
     private static final Logger LOG = LoggerFactory.getLogger(LostOffsetRewinder.class);
 
-    /// The coordinators are still loading at first.
+    /// The coordinators and the leaders of the partitions are still loading at first.
     private static final int MAX_ATTEMPTS = 300;
 
     private static final long RETRY_MS = 100;
@@ -39,31 +40,46 @@ record LostOffsetRewinder(TopicNamespaces namespaces) {
     /// A raft group that has failed must not keep the node from starting.
     private static void rewindWithRetries(TopicNamespace namespace) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
+            List<String> problems = new ArrayList<>();
             try {
                 for (ConsumerGroupAdmin.Group group : namespace.groupAdmin().list().get()) {
-                    rewind(namespace, namespace.groupAdmin().describe(group.name()).get());
+                    rewind(
+                            namespace,
+                            namespace.groupAdmin().describe(group.name()).get(),
+                            problems);
                 }
-                return;
             } catch (ExecutionException e) {
-                if (attempt == MAX_ATTEMPTS) {
-                    LOG.warn(
-                            "Cannot check the committed offsets in namespace '{}' after the restore: {}",
-                            namespace.name(),
-                            String.valueOf(e.getCause()));
-                    return;
-                }
-                TimeUnit.MILLISECONDS.sleep(RETRY_MS);
+                problems.add(String.valueOf(e.getCause()));
             }
+            if (problems.isEmpty()) {
+                return;
+            }
+            if (attempt == MAX_ATTEMPTS) {
+                LOG.warn(
+                        "Cannot check the committed offsets in namespace '{}' after the restore: {}",
+                        namespace.name(),
+                        problems.getFirst());
+                return;
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
         }
     }
 
-    private static void rewind(TopicNamespace namespace, ConsumerGroupAdmin.Details group)
+    /// @param problems receives the partitions that cannot be checked yet
+    private static void rewind(
+            TopicNamespace namespace, ConsumerGroupAdmin.Details group, List<String> problems)
             throws ExecutionException, InterruptedException {
         for (ConsumerGroupAdmin.GroupOffset committed : group.offsets()) {
-            if (namespace.store().topics().topic(committed.topic()) instanceof TopicView topic
-                    && namespace.store().leaderOffsets(topic, committed.partition())
-                            instanceof PartitionOffsets log
-                    && committed.offset() > log.end()) {
+            TopicView topic = namespace.store().topics().topic(committed.topic());
+            if (topic == null) {
+                continue;
+            }
+            PartitionOffsets log = namespace.store().leaderOffsets(topic, committed.partition());
+            if (log == null) {
+                problems.add(
+                        "partition %d of topic '%s' has no leader"
+                                .formatted(committed.partition(), committed.topic()));
+            } else if (committed.offset() > log.end()) {
                 Commit toEnd = Commit.of(topic.partitionId(committed.partition()), log.end());
                 // Rejected if Kafka members consume the topic. They detect the truncation by its
                 // epoch.
