@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The addresses of a real node that a test has started, in its own JVM or in the test's JVM.
 public abstract class TestNode implements AutoCloseable {
@@ -65,6 +66,14 @@ public abstract class TestNode implements AutoCloseable {
         LISTENERS.forEach(listener -> ports.put(listener, ReservedPorts.reserve()));
         ports.put("nacos", ReservedPorts.reservePair(NACOS_GRPC_OFFSET));
         reserved = Map.copyOf(ports);
+    }
+
+    /// Returns the `key=value` pairs that let the system choose the port of every listener.
+    public static List<String> anyPorts() {
+        return Stream.concat(
+                        LISTENERS.stream(), Stream.of("nacos", "rabbitmq-metrics", "zookeeper-tls"))
+                .map(listener -> listener + ".port=0")
+                .toList();
     }
 
     /// Returns the `key=value` pairs that move every listener off its default port.

@@ -46,6 +46,10 @@ public final class FollowerProcess extends TestNode {
         onReady(name -> Objects.toString(CliJson.member(listeners, name), ""));
     }
 
+    String log() throws IOException {
+        return Files.readString(command.outFile()) + Files.readString(command.errFile());
+    }
+
     private Path await(String name) throws IOException {
         Path file = data.resolve(name);
         Conditions.await(name, TIMEOUT, () -> !command.process().isAlive() || Files.exists(file));

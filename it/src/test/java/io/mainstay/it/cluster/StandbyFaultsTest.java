@@ -110,6 +110,23 @@ class StandbyFaultsTest {
         assertMomentsAreWhole(archive, moments, archived);
     }
 
+    @Test
+    void followerCompletesAnInterruptedPromotionAndReportsTheLoss() throws Exception {
+        TestArchive archive = new TestArchive(directory);
+        try (EmbeddedNode source =
+                EmbeddedNode.start(directory.resolve("source"), archive.settings())) {
+            set(source, "archived");
+            archive.awaitRestorePoint(source);
+        }
+        try (FollowerProcess standby = new FollowerProcess(archive, "standby", "")) {
+            killPromotionAt(archive, "Verifying");
+            standby.awaitServing();
+            assertThat(get(standby)).isEqualTo("archived");
+            assertThat(standby.log())
+                    .contains("Promoted with the state of", "Later writes are lost", "may go back");
+        }
+    }
+
     private void assertMomentsAreWhole(
             TestArchive archive, List<Instant> moments, CrossGroupLoad.Progress archived)
             throws Exception {

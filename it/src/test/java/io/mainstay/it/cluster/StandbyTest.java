@@ -62,6 +62,12 @@ class StandbyTest {
                                                 "promote --planned --data standby/data -X tls.certificate=none.pem -X tls.key=none.pem")
                                         .err())
                         .contains("could not serve", "none.pem");
+                assertThat(
+                                archive.tryRun(
+                                                "promote --planned --data standby/data -X http.port="
+                                                        + source.node(1).port("http"))
+                                        .err())
+                        .contains("could not serve", "http.port");
                 assertThat(archive.objects("promotion")).isEmpty();
 
                 Object promoted = archive.run("promote --planned --data standby/data");

@@ -43,6 +43,10 @@ public record TestArchive(Path home, List<String> place) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         Stream.of(settings("journal.segment-bytes=16MiB"))
                 .forEach(setting -> arguments.addAll(List.of("-X", setting)));
+        if (command.startsWith("promote") && !command.contains(".port=")) {
+            // It checks that the ports are free.
+            TestNode.anyPorts().forEach(setting -> arguments.addAll(List.of("-X", setting)));
+        }
         return new CliRunner(home).start(Map.of(), null, arguments.toArray(String[]::new));
     }
 

@@ -38,15 +38,15 @@ final class PreflightChecks {
         return new PreflightChecks(config).checkAll();
     }
 
-    /// Rejects a standby whose node could not start, while the old cluster is still unaffected. Ports
-    /// are not checked, because that cluster may hold them.
+    /// Rejects a standby whose node could not start, while the old cluster is still unaffected.
     ///
-    /// @param checksAddress false before the promotion, since the address may move with it
+    /// @param checksAddress whether to check `bind` and the ports; false before the promotion,
+    ///     since the address may move with it
     static void requireAbleToServe(NodeConfig config, boolean checksAddress) throws IOException {
         PreflightChecks checks = new PreflightChecks(config);
         TlsFileValidator.findProblem(config).ifPresent(checks.problems::add);
-        if (checksAddress) {
-            checks.checkAddress();
+        if (checksAddress && checks.checkAddress()) {
+            checks.checkPorts();
         }
         if (!checks.problems.isEmpty()) {
             throw new IOException(

@@ -9,6 +9,7 @@ import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.standby.ArchiveShare;
 import io.mainstay.server.standby.Promotion;
 import io.mainstay.server.standby.StandbyDrill;
+import io.mainstay.server.standby.StandbyFollower;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,6 @@ import java.util.concurrent.Callable;
             "  mainstay promote --data /srv/standby --drill      serve a copy; both sites keep running"
         })
 public final class PromoteCommand implements Callable<Integer> {
-
-    private static final String EFFECTS =
-            """
-            These numbers may go back: offsets of topics and streams, Redis counters and lock tokens, counters, znode versions, numbers of sequential znodes, and revisions of services and routes.
-            Fencing tokens, zxids, generated ids, Kafka leader epochs and the revisions of keys and documents increase.
-            Sessions expire, and transactional producers are fenced. Undecided transactions and due one-time jobs are parked: see 'mainstay status'.""";
 
     private final NodeStarter starter;
 
@@ -127,14 +122,14 @@ public final class PromoteCommand implements Callable<Integer> {
                 isPlanned
                         ? Promotion.Mode.PLANNED
                         : isOffline ? Promotion.Mode.OFFLINE : Promotion.Mode.FAILOVER;
-        PreflightChecks.requireAbleToServe(config, true);
+        // A standby that has been promoted already may hold the ports itself.
+        PreflightChecks.requireAbleToServe(config, StandbyFollower.isStandby(config.dataDir()));
         Promotion.Result result = new Promotion(config, report::printNotice).promote(mode);
         ArchivePoint point = result.point();
-        boolean isLossless = result.isConfirmed() && point.cut().warning().isEmpty();
         Map<String, Object> fields = ArchiveOptions.fields(point, result.share());
         RestoreReport.warnOfMissingObjects(config, result.evictedSegments(), fields);
         fields.put("data", config.dataDir().toString());
-        fields.put("lossless", isLossless);
+        fields.put("lossless", result.isLossless());
         fields.put("starting", result.hasFollower());
         report.print(
                 fields,
@@ -144,18 +139,8 @@ public final class PromoteCommand implements Callable<Integer> {
                                 .formatted(
                                         config.dataDir(),
                                         ArchiveOptions.describe(point, result.share())),
-                        describeLoss(result.isConfirmed(), isLossless),
-                        EFFECTS,
+                        result.describeEffects(),
                         describeNextStep(config, result)));
-    }
-
-    private static String describeLoss(boolean isConfirmed, boolean isLossless) {
-        if (isLossless) {
-            return "The old cluster has stopped, and no acknowledged write is lost.";
-        }
-        return isConfirmed
-                ? "The old cluster has stopped, but some of its raft groups were unavailable."
-                : "Later writes are lost. The old cluster has not confirmed that it has stopped: keep clients away from it.";
     }
 
     private static String describeNextStep(NodeConfig config, Promotion.Result result) {

@@ -40,6 +40,12 @@ public final class Promotion {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    private static final String EFFECTS =
+            """
+            These numbers may go back: offsets of topics and streams, Redis counters and lock tokens, counters, znode versions, numbers of sequential znodes, and revisions of services and routes.
+            Fencing tokens, zxids, generated ids, Kafka leader epochs and the revisions of keys and documents increase.
+            Sessions expire, and transactional producers are fenced. Undecided transactions and due one-time jobs are parked: see 'mainstay status'.""";
+
     /// What a promotion requires of the old cluster.
     public enum Mode {
         /// Its final cut if it responds, else its newest restore point.
@@ -58,7 +64,26 @@ public final class Promotion {
             boolean isConfirmed,
             ArchiveShare share,
             List<RemoteSegment> evictedSegments,
-            boolean hasFollower) {}
+            boolean hasFollower) {
+
+        public boolean isLossless() {
+            return isConfirmed && point.cut().warning().isEmpty();
+        }
+
+        /// Tells the operator what was lost, and which numbers go back.
+        public String describeEffects() {
+            return describeLoss() + System.lineSeparator() + EFFECTS;
+        }
+
+        private String describeLoss() {
+            if (isLossless()) {
+                return "The old cluster has stopped, and no acknowledged write is lost.";
+            }
+            return isConfirmed
+                    ? "The old cluster has stopped, but some of its raft groups were unavailable."
+                    : "Later writes are lost. The old cluster has not confirmed that it has stopped: keep clients away from it.";
+        }
+    }
 
     private final NodeConfig config;
     private final Consumer<String> progress;

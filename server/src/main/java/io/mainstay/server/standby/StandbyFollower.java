@@ -65,9 +65,9 @@ public final class StandbyFollower {
                     Promotion.Result result =
                             new Promotion(config, LOG::info).promote(Promotion.Mode.OFFLINE);
                     LOG.warn(
-                            "Promoted with the state of {}. The old cluster has {}confirmed that it acknowledged nothing later. {}",
+                            "Promoted with the state of {}. {} {}",
                             Instant.ofEpochMilli(result.point().cut().timeMs()),
-                            result.isConfirmed() ? "" : "not ",
+                            result.describeEffects(),
                             result.point().cut().warning());
                 } else {
                     follow(store);
