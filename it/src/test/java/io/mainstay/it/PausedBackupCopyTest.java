@@ -63,7 +63,7 @@ class PausedBackupCopyTest {
                                     backUpOpenSagaAndJob(url),
                                     "--data",
                                     copy.resolve("data").toString()))
-                    .contains("1 open transactions and 1 jobs", "--pause-outgoing-calls");
+                    .contains("1 open transactions and 1 jobs", "--drill");
 
             try (NodeProcess paused = NodeProcess.start(copy, "--pause-outgoing-calls")) {
                 calls.clear();

@@ -44,7 +44,9 @@ public final class FaultProxy implements AutoCloseable {
     ///
     /// @param targetPort a loopback port; a client whose connection cannot be forwarded gets an RST
     public static FaultProxy open(int targetPort) {
-        return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), targetPort);
+        // Otherwise another socket could take the port while connections are refused.
+        int port = ReservedPorts.reserve();
+        return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), targetPort);
     }
 
     /// Like [#open(int)], but listens on the given address.
