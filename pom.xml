@@ -162,6 +162,7 @@
     <jgit.version>8.0.0.202612020050-r</jgit.version>
     <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <nullaway.version>0.14.4</nullaway.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <cron-utils.version>9.2.1</cron-utils.version>
@@ -174,6 +175,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <unboundid-ldapsdk.version>7.0.7</unboundid-ldapsdk.version>
     <vertx.version>5.2.5</vertx.version>
     <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
     <rocketmq-4.version>4.9.8</rocketmq-4.version>
@@ -391,6 +393,8 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus-jose-jwt.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${oauth2-oidc-sdk.version}</version></dependency>
+      <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid-ldapsdk.version}</version></dependency>
       <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>${druid.version}</version></dependency>
       <dependency>
         <groupId>org.eclipse.jgit</groupId><artifactId>org.eclipse.jgit</artifactId><version>${jgit.version}</version>

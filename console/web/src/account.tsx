@@ -28,6 +28,9 @@ export function Account() {
       setProblem(errorMessage(failure));
     }
   };
+  if (/^(?:oidc|ldap|client):/.test(live.session?.user ?? "")) {
+    return <p class="faint">{t("Your identity provider manages your password.")}</p>;
+  }
   return (
     <>
       <StatusMessage text={statusText} />

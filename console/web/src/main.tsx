@@ -3,7 +3,13 @@ import "./style.css";
 import { App } from "./app";
 import { live } from "./live";
 import { enableRowClicks } from "./row-clicks";
+import { finishSingleSignOn } from "./single-sign-on";
 
-live.start();
-enableRowClicks();
-render(<App />, document.getElementById("page")!);
+async function start() {
+  await finishSingleSignOn();
+  live.start();
+  enableRowClicks();
+  render(<App />, document.getElementById("page")!);
+}
+
+void start();

@@ -1,12 +1,21 @@
-import { useState } from "preact/hooks";
-import { ApiError } from "./api";
+import { useEffect, useState } from "preact/hooks";
+import { api, ApiError } from "./api";
+import { errorMessage } from "./dialog";
 import { t, tx } from "./i18n";
 import { live } from "./live";
+import { beginSingleSignOn, takeSingleSignOnFailure } from "./single-sign-on";
 
 /** The sign-in form, shown when the node requires authentication. */
 export function SignIn() {
-  const [problem, setProblem] = useState("");
+  const [problem, setProblem] = useState(takeSingleSignOnFailure);
   const [busy, setBusy] = useState(false);
+  const [hasSingleSignOn, setHasSingleSignOn] = useState(false);
+  useEffect(() => {
+    api.signInMethods().then(
+      (methods) => setHasSingleSignOn(methods.singleSignOn),
+      () => setProblem(t("The node is not responding.")),
+    );
+  }, []);
   const submit = async (event: SubmitEvent & { currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
@@ -17,7 +26,7 @@ export function SignIn() {
       setProblem(
         !(failure instanceof ApiError)
           ? t("The node is not responding.")
-          : failure.status === 401
+          : failure.message === "user or password is wrong"
             ? t("Incorrect user name or password.")
             : failure.message,
       );
@@ -27,6 +36,11 @@ export function SignIn() {
   return (
     <form class="panel signin" onSubmit={submit}>
       <h1>{t("Sign in")}</h1>
+      {hasSingleSignOn && (
+        <button type="button" onClick={() => beginSingleSignOn().catch((failure: unknown) => setProblem(errorMessage(failure)))}>
+          {t("Use single sign-on")}
+        </button>
+      )}
       <label>
         {t("User")}
         <input name="user" autocomplete="username" required autofocus />

@@ -62,5 +62,8 @@ export const nodeApi = {
   cancelReplacement: (node: number) => call<unknown>("DELETE", `cluster/nodes/${node}/replaced`),
   session: () => call<Session>("GET", "session"),
   signIn: (user: string, password: string) => call<Session>("POST", "session", { user, password }),
+  signInMethods: () => call<schema.SignInMethods>("GET", "session/methods"),
+  beginSingleSignOn: (redirectUri: string) => call<schema.Authorization>("POST", "session/authorization", { redirectUri }),
+  finishSingleSignOn: (code: string, verifier: string, redirectUri: string) => call<Session>("POST", "session/code", { code, verifier, redirectUri }),
   signOut: () => call<unknown>("DELETE", "session"),
 };

@@ -1210,6 +1210,78 @@ export interface Session {
   session: boolean;
 }
 /**
+ * The ways to sign in besides a password.
+ */
+export interface SignInMethods {
+  singleSignOn: boolean;
+}
+/**
+ * A sign-in that has begun at the OpenID provider.
+ */
+export interface Authorization {
+  /**
+   * The page that the browser opens.
+   */
+  url: string;
+  /**
+   * Must equal the parameter with which the browser returns.
+   */
+  state: string;
+  /**
+   * The secret of PKCE, which the browser keeps.
+   */
+  verifier: string;
+}
+/**
+ * A device's login that awaits confirmation.
+ */
+export interface DeviceGrant {
+  deviceCode: string;
+  userCode: string;
+  /**
+   * The page at which the user confirms the code.
+   */
+  url: string;
+  /**
+   * The min time between two polls.
+   */
+  intervalSeconds: number;
+  expiresInSeconds: number;
+}
+/**
+ * The session of a device.
+ */
+export interface DeviceSession {
+  /**
+   * Send it as a Bearer token.
+   */
+  token: string;
+  user: string;
+  role: Role;
+}
+/**
+ * The role of a group or a service account.
+ */
+export interface RoleMapping {
+  /**
+   * `oidc:GROUP`, `ldap:GROUP` or `client:ID`.
+   */
+  subject: string;
+  role: Role;
+  /**
+   * Empty for all.
+   */
+  namespaces: string[];
+  /**
+   * Empty for the first namespace, or `default`.
+   */
+  home: string;
+  /**
+   * The virtual hosts with all permissions; empty for those named after the namespaces, or after the home.
+   */
+  vhosts: string[];
+}
+/**
  * The result of signing out.
  */
 export interface SignedOut {

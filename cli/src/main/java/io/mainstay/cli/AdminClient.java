@@ -375,7 +375,7 @@ public final class AdminClient {
         String message = TextTable.text(errorMessage(status, body));
         String hint =
                 status == 401
-                        ? " Pass --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD."
+                        ? " Pass --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD. With single sign-on, run 'mainstay server login'."
                         : "";
         return new CliException(ExitCode.ofStatus(status), message + hint, errorCode(body));
     }

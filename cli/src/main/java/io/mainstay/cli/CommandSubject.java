@@ -20,7 +20,7 @@ public enum CommandSubject {
     TRANSACTIONS("Transactions and jobs", "transaction"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
     REDIS("Redis", "redis"),
-    SECURITY("Security", "user permission access team namespace"),
+    SECURITY("Security", "user role-mapping permission access team namespace"),
     TOOLS("Command line", "server completion version");
 
     private final String title;

@@ -157,6 +157,15 @@ public final class ServerOptions {
         }
     }
 
+    /// Sends no credentials, whatever the environment or a saved server has.
+    public void dropCredentials() {
+        SavedServer resolved = toSave();
+        server = resolved.url();
+        ca = resolved.ca();
+        token = null;
+        user = null;
+    }
+
     /// Returns these options in the form that `mainstay server create` stores.
     public SavedServer toSave() {
         SavedServer resolved = resolve();

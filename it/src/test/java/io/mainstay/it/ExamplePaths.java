@@ -183,6 +183,10 @@ public final class ExamplePaths {
         return Path.of(System.getProperty("mainstay.root", ".."), "it/fixtures/bullmq");
     }
 
+    public static Path openIdProvider() {
+        return Path.of(System.getProperty("mainstay.root", ".."), "it/fixtures/oidc-provider");
+    }
+
     /// An application on Spring's broker relay; built for long tests only.
     public static Path springStomp() {
         return target("it/fixtures/spring-stomp");

@@ -177,7 +177,7 @@ public final class HeadlessBrowser implements AutoCloseable {
     }
 
     /// Replaces the content of the form field with this name.
-    void fill(String name, String text) {
+    public void fill(String name, String text) {
         Conditions.await(
                 "a field '" + name + "'",
                 TIMEOUT,

@@ -8,6 +8,7 @@ import io.mainstay.cli.StatusCommand;
 import io.mainstay.cli.TopCommand;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.cli.access.AccessCli;
+import io.mainstay.cli.access.RoleMappingCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
 import io.mainstay.cli.document.DocumentCli;
@@ -61,6 +62,7 @@ public final class AdminCliMain {
                 .add("registry", RegistryCli::new)
                 .add("user", UserCli::new)
                 .add("access", AccessCli::new)
+                .add("role-mapping", RoleMappingCli::new)
                 .add("team", TeamCli::new)
                 .add("namespace", NamespaceCli::new)
                 .add("route", RouteCli::new)

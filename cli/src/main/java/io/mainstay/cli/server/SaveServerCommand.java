@@ -45,8 +45,7 @@ class SaveServerCommand extends AdminCommand {
                             + name
                             + "\" is not a valid name; allowed: letters, digits, dots, dashes, underscores");
         }
-        client.get("/overview");
-        SavedServer server = server().toSave();
+        SavedServer server = verify(client);
         SavedServerStore saved = SavedServerStore.load();
         saved.put(name, server);
         if (use) {
@@ -59,5 +58,11 @@ class SaveServerCommand extends AdminCommand {
                         + server.url()
                         + (use ? " and is the default server" : ""));
         return ExitCode.OK;
+    }
+
+    /// Checks the connection, and returns what is saved.
+    SavedServer verify(AdminClient client) {
+        client.get("/overview");
+        return server().toSave();
     }
 }

@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
     CreateServerCommand.class,
     UpdateServerCommand.class,
     SaveServerCommand.class,
+    ServerLoginCommand.class,
+    ServerLogoutCommand.class,
     RemoveServerCommand.class,
     UseServerCommand.class
 })

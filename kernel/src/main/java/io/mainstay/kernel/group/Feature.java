@@ -46,6 +46,9 @@ public enum Feature {
     /// Stored state may use the heap that was kept for a second copy during a catch-up.
     FULL_HEAP(FormatLevel.V0_5),
 
+    /// Role mappings for the users of identity providers, and sessions that every node knows.
+    STORED_LOGINS(FormatLevel.V0_5),
+
     /// Every node tells the others whether it is about to stop.
     STOP_TURNS(FormatLevel.V0_5);
 

@@ -71,6 +71,8 @@ public enum MachineId {
     REGISTRY_SHARDS(41, FormatLevel.V0_4),
     /// The keys and leases of etcd and Consul; in the first services group.
     KV(42, FormatLevel.V0_4),
+    /// Role mappings, sessions and LDAP users; in `meta`.
+    LOGINS(43, FormatLevel.V0_5),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

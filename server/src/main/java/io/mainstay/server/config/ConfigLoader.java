@@ -10,6 +10,7 @@ import io.mainstay.head.base.TlsSettings;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 import io.mainstay.server.config.ResolvedConfig.Value;
+import io.mainstay.server.identity.IdentitySettings;
 import io.mainstay.server.migrate.plan.PlanFile;
 import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
@@ -335,6 +336,7 @@ public final class ConfigLoader {
                             "backup.folder is \"%s\", which is inside the data directory, so each backup would contain the earlier ones; allowed: any other directory"
                                     .formatted(all.text("backup.folder"))));
         }
+        IdentitySettings.check(all).forEach(violation -> report(all, violation));
         ArchiveSettings.check(all).forEach(violation -> report(all, violation));
         ObjectStoreSettings.check(all).forEach(violation -> report(all, violation));
         List<String> hours = all.list(SettingsCatalog.BACKUP_HOURS);

@@ -13,6 +13,7 @@ import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.PeerThreads;
+import io.mainstay.server.identity.IdentitySettings;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.objectstore.ArchiveSettings;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
@@ -387,6 +388,7 @@ public final class SettingsCatalog {
                         10_000,
                         "Number of scheduled backups to retain; older backups of this node are deleted."));
         to.addAll(ArchiveSettings.ALL);
+        to.addAll(IdentitySettings.ALL);
         to.addAll(ObjectStoreSettings.ALL);
     }
 

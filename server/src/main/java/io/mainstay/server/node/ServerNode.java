@@ -83,6 +83,7 @@ import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.identity.IdentityProviderStarter;
 import io.mainstay.server.migrate.apply.StartupPlan;
 import io.mainstay.server.objectstore.NodeTiering;
 import io.mainstay.server.trace.NodeTracing;
@@ -407,10 +408,7 @@ public final class ServerNode implements StartedNode {
                         config.tls(),
                         core.platform(),
                         new LoginPolicies(
-                                config.values(),
-                                services.get(AccessControl.class),
-                                core.platform().clock(),
-                                metrics),
+                                config.values(), services, core.platform().clock(), metrics),
                         services,
                         heads::endpoints,
                         metrics,
@@ -419,7 +417,8 @@ public final class ServerNode implements StartedNode {
         vitals.onStarted();
     }
 
-    private void registerOutboundServices(NodeConfig config, NodeCore core, Vertx vertx) {
+    private void registerOutboundServices(NodeConfig config, NodeCore core, Vertx vertx)
+            throws IOException {
         core.services().register(OutboundPolicy.class, outboundPolicy(config, _ -> true));
         // An issuer's keys may be served through a route of the gateway.
         OutboundPolicy forKeys = outboundPolicy(config, own -> !own.id().startsWith("gateway"));
@@ -427,6 +426,8 @@ public final class ServerNode implements StartedNode {
                 .register(
                         JwksCache.class,
                         JwksCache.of(new GuardedDownloader(vertx, forKeys), core.platform()));
+        new IdentityProviderStarter(config.values(), core.services(), core.platform(), forKeys)
+                .start(vertx);
     }
 
     /// @param isProtected selects the node's own listeners that must not be called

@@ -4,8 +4,10 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
+import io.mainstay.access.command.LoginCommand;
 import io.mainstay.access.command.SigningKeyCommand;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.LoginMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.configuration.command.DocumentCommand;
 import io.mainstay.configuration.state.DocumentMachine;
@@ -259,6 +261,7 @@ final class MachineCatalog {
                                                                             51_009,
                                                                             SlotSet.ALL))))),
                     GoldenMachine.of(TablesMachine::new, TableCommand.class),
+                    GoldenMachine.of(LoginMachine::new, LoginCommand.class),
                     GoldenMachine.of(SigningKeyMachine::new, SigningKeyCommand.class),
                     GoldenMachine.of(SharesMachine::new, ShareCommand.class),
                     GoldenMachine.of(QueueLocksMachine::new, QueueLockCommand.class),

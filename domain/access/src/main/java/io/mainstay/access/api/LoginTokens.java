@@ -8,6 +8,12 @@ import java.util.function.Consumer;
 /// invalid when its user is removed or gets a password. Thread-safe; nothing blocks.
 public interface LoginTokens {
 
+    /// Returns false for a user that has sent a token as its password. It gets that token back, so that its expiry applies.
+    static boolean canIssue(Principal user) {
+        return !(user.external() instanceof ExternalIdentity external)
+                || external.login().equals(user.name());
+    }
+
     /// Issues a token for a user whose password has just been verified.
     ///
     /// @param issued called on any thread

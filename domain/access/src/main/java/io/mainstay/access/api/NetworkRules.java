@@ -74,7 +74,8 @@ public final class NetworkRules {
                         List.of(),
                         Principal.NOT_STORED,
                         rule.namespace(),
-                        client);
+                        client,
+                        null);
             }
         }
         return null;

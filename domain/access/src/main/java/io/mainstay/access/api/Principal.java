@@ -15,6 +15,7 @@ import java.util.List;
 /// @param home the namespace of requests that name none. The caller may have no rights in it, and
 ///     its requests are then denied.
 /// @param networkClient set if a [NetworkRule] has admitted the caller
+/// @param external set if an identity provider has confirmed the caller
 public record Principal(
         String name,
         Role role,
@@ -22,7 +23,8 @@ public record Principal(
         List<String> tags,
         long createdMs,
         String home,
-        @Nullable NetworkClient networkClient) {
+        @Nullable NetworkClient networkClient,
+        @Nullable ExternalIdentity external) {
 
     public static final long NOT_STORED = -1;
 
@@ -45,7 +47,7 @@ public record Principal(
             List<String> tags,
             long createdMs,
             String home) {
-        this(name, role, namespaces, tags, createdMs, home, null);
+        this(name, role, namespaces, tags, createdMs, home, null, null);
     }
 
     /// Creates a principal whose home is `default`.
@@ -70,7 +72,8 @@ public record Principal(
     }
 
     public Principal withHome(String newHome) {
-        return new Principal(name, role, namespaces, tags, createdMs, newHome, networkClient);
+        return new Principal(
+                name, role, namespaces, tags, createdMs, newHome, networkClient, external);
     }
 
     /// Returns whether the caller is restricted to some namespaces.
@@ -83,13 +86,24 @@ public record Principal(
         return namespaces.isEmpty() || namespaces.contains(namespace);
     }
 
-    /// Returns the one virtual host that a network rule opens to the caller, who has no stored
-    /// permissions: that of its namespace. Returns `null` for other callers.
-    public @Nullable String openVhost() {
-        if (networkClient == null) {
-            return null;
-        }
-        return home.equals(Resource.DEFAULT_NAMESPACE) ? "/" : home;
+    /// Returns whether a network rule or a role mapping opens a virtual host to the caller, who has no
+    /// stored permissions. The role still limits what it does there.
+    public boolean hasOpenVhost(String vhost) {
+        return external != null
+                ? external.vhosts().contains(vhost)
+                : networkClient != null && vhost.equals(vhostOf(home));
+    }
+
+    /// Returns whether a role mapping gives the caller all permissions for the messages of a virtual host.
+    public boolean hasMappedPermissions(String vhost) {
+        return external != null
+                && (role == Role.OPERATOR || role == Role.SERVICE || role == Role.CLIENT)
+                && hasOpenVhost(vhost);
+    }
+
+    /// Returns the virtual host that is named after a namespace.
+    public static String vhostOf(String namespace) {
+        return namespace.equals(Resource.DEFAULT_NAMESPACE) ? "/" : namespace;
     }
 
     /// Returns the name for logs and error messages.

@@ -5,6 +5,7 @@ import io.mainstay.access.api.AccessKeys;
 import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.LoginMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.KnownNamespaces;
 import io.mainstay.common.NamespaceQuota;
@@ -28,6 +29,7 @@ public final class AccessDomain implements Domain {
 
     private final AccessMachine machine = new AccessMachine();
     private final SigningKeyMachine signingKey = new SigningKeyMachine();
+    private final LoginMachine logins = new LoginMachine();
     private final DomainContext context;
 
     private AccessDomain(DomainContext context) {
@@ -45,18 +47,31 @@ public final class AccessDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return group.kind() == GroupKind.META ? List.of(machine, signingKey) : List.of();
+        return group.kind() == GroupKind.META ? List.of(machine, signingKey, logins) : List.of();
     }
 
     @Override
     public void start(RaftGroups groups) {
+        LoginStore store =
+                new LoginStore(
+                        logins,
+                        machine,
+                        groups.meta(),
+                        context.placement(),
+                        context.platform().clock());
+        store.serve(
+                context.services(),
+                context.services().get(ServiceRuntime.class),
+                groups::clusterId);
         context.services()
                 .register(
-                        LoginTokens.class,
-                        new LoginTokenSigner(groups.meta(), machine, signingKey));
+                        LoginTokens.class, new LoginTokenSigner(groups.meta(), store, signingKey));
         AccessService access =
                 AccessService.open(context.platform(), groups.meta(), machine, context.placement());
-        context.platform().memory().store(StoreKind.ACCESS).alsoMeasureWith(machine::heapBytes);
+        context.platform()
+                .memory()
+                .store(StoreKind.ACCESS)
+                .alsoMeasureWith(() -> machine.heapBytes() + logins.heapBytes());
         context.services().register(AccessControl.class, access);
         var viewers =
                 new TaggedViewerReconciler(
@@ -74,8 +89,8 @@ public final class AccessDomain implements Domain {
                         kind -> quota(context.services().get(AccessControl.class), kind));
     }
 
-    /// Users, passwords, tokens and keys are those of the backup, so a later revocation is lost. Versions
-    /// are hashes of the content, and login tokens expire by the clock.
+    /// Users, passwords, tokens, keys, role mappings and sessions are those of the backup, so a later revocation is lost. Versions
+    /// are hashes of the content, and login tokens and sessions expire by the clock.
     @Override
     public void afterRestore() {}
 

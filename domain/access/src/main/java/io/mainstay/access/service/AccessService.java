@@ -382,8 +382,7 @@ public final class AccessService implements AccessControl {
         return namespaces.stream().sorted().distinct().toList();
     }
 
-    private static boolean validateNamespaces(
-            List<String> namespaces, Consumer<Result<Long>> done) {
+    static boolean validateNamespaces(List<String> namespaces, Consumer<Result<Long>> done) {
         if (namespaces.size() > AccessLimits.MAX_NAMESPACES_PER_USER) {
             done.accept(
                     new Result.Rejected<>(

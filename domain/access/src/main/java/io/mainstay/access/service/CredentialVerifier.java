@@ -25,7 +25,7 @@ final class CredentialVerifier {
     private final AccessMachine machine;
     private final PasswordHashExecutor hashExecutor;
     private final BiConsumer<AccessCommand, Consumer<Result<Long>>> proposer;
-    private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
+    private final VerifiedPasswordCache<String> passwordCache = new VerifiedPasswordCache<>();
 
     /// Checked when the user does not exist, so that the response time does not reveal which users
     /// exist.
@@ -45,7 +45,7 @@ final class CredentialVerifier {
             return new VerificationResult.Denied();
         }
         UserRecord user = machine.view().users().get(name);
-        return user != null && passwordCache.contains(name, password, user.passwordHash())
+        return user != null && user.passwordHash().equals(passwordCache.get(name, password))
                 ? granted(user)
                 : new VerificationResult.NotCached();
     }

@@ -3,9 +3,10 @@ package io.mainstay.access.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.access.api.LoginTokens;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.SubjectKind;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.SigningKeyCommand;
-import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Result;
@@ -14,6 +15,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Secrets;
+
+import org.jspecify.annotations.Nullable;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -30,6 +33,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// ```
 /// Base64(user) . expiry in Unix ms . Base64(HMAC-SHA256 of both, the user's creation time and password hash)
 /// ```
+/// The token of an LDAP user is valid while its stored login is.
 final class LoginTokenSigner implements LoginTokens {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 32;
@@ -38,11 +42,11 @@ final class LoginTokenSigner implements LoginTokens {
             Pattern.compile("([\\w-]{2,2048})\\.(\\d{1,18})\\.[\\w-]{43}");
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
-    private final AccessMachine users;
+    private final LoginStore users;
     private final SigningKeyMachine keys;
     private final CommandWriter<Boolean> commands;
 
-    LoginTokenSigner(RaftGroup meta, AccessMachine users, SigningKeyMachine keys) {
+    LoginTokenSigner(RaftGroup meta, LoginStore users, SigningKeyMachine keys) {
         this.users = users;
         this.keys = keys;
         this.commands = new CommandWriter<>(meta, MachineId.SIGNING_KEY, MAX_PENDING_BYTES);
@@ -51,7 +55,7 @@ final class LoginTokenSigner implements LoginTokens {
     @Override
     public void issue(
             String user, long expiresAtMs, Consumer<String> issued, Consumer<String> unavailable) {
-        UserRecord stored = users.view().users().get(user);
+        Holder stored = find(user);
         if (stored == null) {
             unavailable.accept("The user was removed");
         } else if (!keys.key().isEmpty()) {
@@ -80,10 +84,7 @@ final class LoginTokenSigner implements LoginTokens {
         if (!parts.matches() || parts.group(1).length() % 4 == 1 || keys.key().isEmpty()) {
             return new VerificationResult.Denied();
         }
-        UserRecord user =
-                users.view()
-                        .users()
-                        .get(new String(Base64.getUrlDecoder().decode(parts.group(1)), UTF_8));
+        Holder user = find(new String(Base64.getUrlDecoder().decode(parts.group(1)), UTF_8));
         long expiresAtMs = Long.parseLong(parts.group(2));
         return user != null
                         && nowMs < expiresAtMs
@@ -93,9 +94,24 @@ final class LoginTokenSigner implements LoginTokens {
                 : new VerificationResult.Denied();
     }
 
-    private String sign(UserRecord user, long expiresAtMs) {
-        String claims = BASE64.encodeToString(user.name().getBytes(UTF_8)) + "." + expiresAtMs;
-        String signed = claims + "." + user.createdMs() + "." + user.passwordHash();
+    /// @param stamp signed with the token, which a change therefore revokes
+    private record Holder(Principal principal, String stamp) {}
+
+    private @Nullable Holder find(String name) {
+        if (users.users().users().get(name) instanceof UserRecord user) {
+            return new Holder(user.principal(), user.createdMs() + "." + user.passwordHash());
+        }
+        return SubjectKind.of(name) == SubjectKind.LDAP
+                        && users.principalOf(users.view().logins().get(name))
+                                instanceof Principal user
+                ? new Holder(user, "ldap")
+                : null;
+    }
+
+    private String sign(Holder user, long expiresAtMs) {
+        String claims =
+                BASE64.encodeToString(user.principal().name().getBytes(UTF_8)) + "." + expiresAtMs;
+        String signed = claims + "." + user.stamp();
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(keys.key().getBytes(UTF_8), ALGORITHM));

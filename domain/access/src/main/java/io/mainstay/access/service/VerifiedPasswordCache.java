@@ -2,6 +2,8 @@ package io.mainstay.access.service;
 
 import io.mainstay.platform.Secrets;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
@@ -16,7 +18,9 @@ import javax.crypto.spec.SecretKeySpec;
 /// An entry holds an HMAC under a per-process key, never the password, together with the hash that
 /// the password matched. The entry stops matching once the user's hash changes or the user is
 /// removed. The cache therefore needs no invalidation, and cannot race with a change. Thread-safe.
-final class VerifiedPasswordCache {
+///
+/// @param <V> the hash, or a provider's confirmation
+final class VerifiedPasswordCache<V> {
 
     /// When the cache reaches this size it is cleared, which costs one hash per active client.
     static final int MAX_ENTRIES = 10_000;
@@ -24,17 +28,17 @@ final class VerifiedPasswordCache {
     private static final String ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec key = new SecretKeySpec(Secrets.bytes(32), ALGORITHM);
-    private final ConcurrentHashMap<String, String> hashes = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, V> verified = new ConcurrentHashMap<>();
 
-    boolean contains(String user, String password, String currentHash) {
-        return currentHash.equals(hashes.get(digest(user, password)));
+    @Nullable V get(String user, String password) {
+        return verified.get(digest(user, password));
     }
 
-    void put(String user, String password, String matchedHash) {
-        if (hashes.size() >= MAX_ENTRIES) {
-            hashes.clear();
+    void put(String user, String password, V proof) {
+        if (verified.size() >= MAX_ENTRIES) {
+            verified.clear();
         }
-        hashes.put(digest(user, password), matchedHash);
+        verified.put(digest(user, password), proof);
     }
 
     private String digest(String user, String password) {

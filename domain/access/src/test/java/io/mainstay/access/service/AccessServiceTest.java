@@ -9,6 +9,7 @@ import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.LoginMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FeatureGate;
@@ -63,7 +64,16 @@ class AccessServiceTest {
         access =
                 AccessService.open(
                         platform, groups.group(0), machine, FeatureGate.at(FormatLevel.NEWEST));
-        tokens = new LoginTokenSigner(groups.group(0), machine, keys);
+        tokens =
+                new LoginTokenSigner(
+                        groups.group(0),
+                        new LoginStore(
+                                new LoginMachine(),
+                                machine,
+                                groups.group(0),
+                                FeatureGate.at(FormatLevel.NEWEST),
+                                platform.clock()),
+                        keys);
     }
 
     @AfterEach

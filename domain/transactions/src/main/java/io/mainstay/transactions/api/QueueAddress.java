@@ -100,10 +100,13 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
     /// exchanges only.
     ///
     /// @param canWrite whether the user may write to the topics of a namespace
-    public boolean isWritableBy(String user, Predicate<String> canWrite, TopologyView view) {
+    /// @param hasAllPermissions whether a role mapping opens the virtual host to the user
+    public boolean isWritableBy(
+            String user, boolean hasAllPermissions, Predicate<String> canWrite, TopologyView view) {
         VhostView host = view.vhost(vhost);
         ExchangeView found = host == null ? null : host.exchange(exchange);
-        return view.isPermitted(user, vhost, Operation.WRITE, permissionName())
+        return (hasAllPermissions
+                        || view.isPermitted(user, vhost, Operation.WRITE, permissionName()))
                 && new TopicStreamGuard(view, canWrite).findForExchange(vhost, exchange, routingKey)
                         == null
                 && ((found != null && found.routing() != ExchangeView.Routing.TOPIC)

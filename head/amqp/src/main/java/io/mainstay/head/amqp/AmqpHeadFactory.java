@@ -2,6 +2,7 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.backup.CommitGate;
@@ -141,7 +142,10 @@ public final class AmqpHeadFactory implements HeadFactory {
         NodeServices services = context.services();
         SettingValues values = context.settings();
         Messaging messaging = services.get(Messaging.class);
-        DeletedUserDisconnector.watch(services.get(AccessControl.class), messaging.clients());
+        DeletedUserDisconnector.watch(
+                services.get(AccessControl.class),
+                services.get(ExternalLogins.class),
+                messaging.clients());
         ClientServices clients =
                 new ClientServices(
                         messaging,

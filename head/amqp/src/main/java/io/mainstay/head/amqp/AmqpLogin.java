@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.access.api.SubjectKind;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.messaging.MessagingLogin;
 
@@ -25,6 +26,13 @@ record AmqpLogin(MessagingLogin rules, @Nullable String certificateName) {
         } else {
             rules.authenticate(credentials, done);
         }
+    }
+
+    /// Checks a new password or token of a connection's user.
+    void reauthenticate(String user, String secret, Consumer<MessagingLogin.Outcome> done) {
+        String name =
+                SubjectKind.of(user) == SubjectKind.LDAP ? SubjectKind.LDAP.unqualify(user) : user;
+        rules.authenticate(new AuthCredentials.Basic(name, secret), done);
     }
 
     private @Nullable AuthCredentials parseCredentials(String mechanism, byte[] response) {

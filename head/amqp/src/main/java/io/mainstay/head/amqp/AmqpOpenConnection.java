@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.amqp.AmqpHandshake.Peer;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
@@ -8,7 +9,6 @@ import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.messaging.ListedConnection;
 import io.mainstay.head.messaging.MessagingLogin;
@@ -37,6 +37,7 @@ final class AmqpOpenConnection {
     private final Peer peer;
 
     private final AmqpLogin login;
+    private final ListedConnection entry;
     private final String id;
     private final QueueSession session;
     private final ConnectionWindow window;
@@ -74,6 +75,7 @@ final class AmqpOpenConnection {
         this.peer = peer;
 
         this.login = login;
+        this.entry = entry;
         this.id = entry.id();
         this.client =
                 new MessagingClient<>(
@@ -143,27 +145,27 @@ final class AmqpOpenConnection {
                     "unexpected method %s on channel 0 of an open connection"
                             .formatted(method.getClass().getSimpleName()));
         }
-        login.rules()
-                .authenticate(
-                        new AuthCredentials.Basic(
-                                peer.user(), new String(secret, StandardCharsets.UTF_8)),
-                        outcome -> connection.execute(() -> onSecretChecked(outcome)));
+        login.reauthenticate(
+                peer.user(),
+                new String(secret, StandardCharsets.UTF_8),
+                outcome -> connection.execute(() -> onSecretChecked(outcome)));
     }
 
     private void onSecretChecked(MessagingLogin.Outcome outcome) {
         if (isReleased()) {
             return;
         }
-        switch (outcome) {
-            case MessagingLogin.Outcome.Granted _ ->
-                    out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
-            case MessagingLogin.Outcome.Rejected _ ->
-                    connection.fail(
-                            0,
-                            MethodId.CONNECTION_UPDATE_SECRET,
-                            new AmqpException(
-                                    ReplyCode.NOT_ALLOWED,
-                                    "New secret was refused by one of the backends"));
+        if (outcome instanceof MessagingLogin.Outcome.Granted(Principal user)
+                && entry.user().renew(user)) {
+            out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
+            entry.recheckPermissions();
+        } else {
+            connection.fail(
+                    0,
+                    MethodId.CONNECTION_UPDATE_SECRET,
+                    new AmqpException(
+                            ReplyCode.NOT_ALLOWED,
+                            "New secret was refused by one of the backends"));
         }
         connection.scheduleFlush();
     }

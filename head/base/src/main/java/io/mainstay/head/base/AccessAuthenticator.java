@@ -1,6 +1,7 @@
 package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// Authenticates clients against the users of the `access` domain.
+/// Authenticates clients against the users of the `access` domain, and against identity providers.
 ///
 /// While there are no users, every client is accepted whatever it sends, because stock clients send
 /// credentials even when none are required. Creating the first user enables authentication on all
@@ -34,13 +35,19 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired, 
 
     @Override
     public long revision() {
-        return access.revision();
+        return access.revision()
+                + (policy.external() instanceof ExternalLogins external ? external.revision() : 0);
     }
 
     @Override
     public @Nullable Principal refresh(Principal previous) {
         if (!isRequired()) {
             return previous;
+        }
+        if (previous.external() != null) {
+            return policy.external() instanceof ExternalLogins external
+                    ? external.refresh(previous)
+                    : null;
         }
         NetworkClient client = previous.networkClient();
         if (client != null) {
@@ -63,8 +70,15 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired, 
         }
         return switch (credentials) {
             case AuthCredentials.Basic(String user, String password) ->
-                    toAuthResult(access.checkCachedPassword(user, password));
-            case AuthCredentials.Bearer(String token) -> toAuthResult(access.checkToken(token));
+                    toAuthResult(
+                            providerOf(user, password) instanceof ExternalLogins external
+                                    ? external.checkFast(user, password)
+                                    : access.checkCachedPassword(user, password));
+            case AuthCredentials.Bearer(String token) ->
+                    toAuthResult(
+                            providerOf(token) instanceof ExternalLogins external
+                                    ? external.checkFast("", token)
+                                    : access.checkToken(token));
             case AuthCredentials.VerifiedName(String name) ->
                     access.user(name)
                             .map(AccessAuthenticator::granted)
@@ -74,15 +88,29 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired, 
 
     @Override
     public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
+        Consumer<VerificationResult> verified = result -> done.accept(toAuthResult(result));
         switch (credentials) {
+            case AuthCredentials.Basic(String user, String password)
+                    when providerOf(user, password) instanceof ExternalLogins external ->
+                    external.check(user, password, verified);
             case AuthCredentials.Basic(String user, String password) ->
-                    access.checkPassword(
-                            user,
-                            password,
-                            verification -> done.accept(toAuthResult(verification)));
+                    access.checkPassword(user, password, verified);
+            case AuthCredentials.Bearer(String token)
+                    when providerOf(token) instanceof ExternalLogins external ->
+                    external.check("", token, verified);
             case AuthCredentials.Bearer _, AuthCredentials.VerifiedName _ ->
                     done.accept(checkFast(credentials));
         }
+    }
+
+    private @Nullable ExternalLogins providerOf(String user, String password) {
+        ExternalLogins external = policy.external();
+        return external != null && external.isExternal(user, password) ? external : null;
+    }
+
+    private @Nullable ExternalLogins providerOf(String token) {
+        ExternalLogins external = policy.external();
+        return external != null && external.isToken(token) ? external : null;
     }
 
     private static AuthResult granted(UserInfo user) {
@@ -92,9 +120,10 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired, 
     private static AuthResult toAuthResult(VerificationResult verification) {
         return switch (verification) {
             case VerificationResult.Granted(Principal verified) -> new AuthResult.Granted(verified);
-            case VerificationResult.Denied denied -> new AuthResult.Denied();
+            case VerificationResult.Denied(String reason) -> new AuthResult.Denied(reason);
             case VerificationResult.NotCached unsure -> new AuthResult.NeedsFullCheck();
-            case VerificationResult.Unavailable unavailable -> new AuthResult.Unavailable();
+            case VerificationResult.Unavailable(String reason) ->
+                    new AuthResult.Unavailable(reason);
         };
     }
 }

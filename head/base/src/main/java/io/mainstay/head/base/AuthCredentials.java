@@ -9,8 +9,8 @@ import java.util.Base64;
 /// way.
 public sealed interface AuthCredentials {
 
-    /// Max length of a header value that is parsed, in characters.
-    int MAX_LENGTH = 4096;
+    /// Max length of a header value that is parsed, in characters. It has room for a provider's token of 16 KiB as a Basic password.
+    int MAX_LENGTH = 24 << 10;
 
     /// RFC 7617; Eureka clients take it from the user info of their service URL.
     record Basic(String user, String password) implements AuthCredentials {

@@ -36,11 +36,22 @@ public final class ClientLogin {
     private final LoginPolicy policy;
     private final @Nullable SocketAddress remote;
     private final @Nullable SSLSession tls;
+    private final String agent;
 
     /// @param remote the peer of the socket, never an address from a header
     /// @param tls the session after its handshake; `null` for plaintext
     public ClientLogin(
             Authenticator authenticator, @Nullable SocketAddress remote, @Nullable SSLSession tls) {
+        this(authenticator, remote, tls, "");
+    }
+
+    /// @param agent the `User-Agent` of an HTTP client
+    public ClientLogin(
+            Authenticator authenticator,
+            @Nullable SocketAddress remote,
+            @Nullable SSLSession tls,
+            String agent) {
+        this.agent = agent;
         this.authenticator = authenticator;
         this.policy = authenticator.policy();
         this.remote = remote;
@@ -72,7 +83,7 @@ public final class ClientLogin {
     /// Like [#authenticate], for credentials that may be meant for something other than a login.
     /// Guesses are throttled, but no failure is counted.
     public void verify(AuthCredentials credentials, Consumer<AuthResult> done) {
-        verify(credentials, () -> {}, done);
+        verify(credentials, () -> {}, notingSuccess(done));
     }
 
     private void verify(
@@ -126,7 +137,7 @@ public final class ClientLogin {
         authenticator.check(
                 credentials,
                 result -> {
-                    if (result instanceof AuthResult.Denied) {
+                    if (result instanceof AuthResult.Denied(String reason) && reason.isEmpty()) {
                         onMismatch.run();
                     }
                     done.accept(result);
@@ -155,13 +166,46 @@ public final class ClientLogin {
             if (result instanceof AuthResult.Denied) {
                 reject(() -> done.accept(result));
             } else {
-                done.accept(result);
+                notingSuccess(done).accept(result);
             }
         };
     }
 
+    private Consumer<AuthResult> notingSuccess(Consumer<AuthResult> done) {
+        return result -> {
+            if (result instanceof AuthResult.Granted) {
+                onAdmitted();
+            }
+            done.accept(result);
+        };
+    }
+
+    /// Records a login that the head has verified itself.
+    public void onAdmitted() {
+        if (policy.rejections() instanceof RejectedClients rejections
+                && address() instanceof InetAddress address) {
+            rejections.onAdmitted(address, agent);
+        }
+    }
+
+    /// Records a rejection for the node's status. [#reject] includes it. A person who uses a browser or the CLI sees the error at once.
+    public void onRejected(boolean hadCredentials) {
+        if (policy.rejections() instanceof RejectedClients rejections
+                && address() instanceof InetAddress address
+                && !agent.startsWith("Mozilla/")
+                && !agent.equals("mainstay")) {
+            rejections.onRejected(address, agent, hadCredentials);
+        }
+    }
+
     /// Counts a failed login, and runs `respond`, after a delay if the address fails often.
     public void reject(Runnable respond) {
+        reject(true, respond);
+    }
+
+    /// Like [#reject(Runnable)], for a client that may have sent no credentials.
+    public void reject(boolean hadCredentials, Runnable respond) {
+        onRejected(hadCredentials);
         policy.failures().increment();
         LoginThrottle throttle = policy.throttle();
         InetAddress address = address();
@@ -186,6 +230,14 @@ public final class ClientLogin {
     /// Returns the principal of a client that sends no credentials: the user of its certificate, or
     /// without a certificate that of a network rule. Returns `null` if there is none.
     public @Nullable Principal implicitUser() {
+        Principal user = findImplicitUser();
+        if (user != null) {
+            onAdmitted();
+        }
+        return user;
+    }
+
+    private @Nullable Principal findImplicitUser() {
         X500Principal subject = subject();
         CertificateName part = policy.certificateName();
         if (subject == null || part == null) {

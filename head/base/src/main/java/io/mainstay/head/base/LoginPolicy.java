@@ -1,5 +1,6 @@
 package io.mainstay.head.base;
 
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.access.api.Principal;
 
 import org.jspecify.annotations.Nullable;
@@ -16,20 +17,26 @@ import java.util.function.Function;
 /// @param certificateName the part of a client certificate that names its user; `null` if
 ///     certificates do not log in
 /// @param networks returns the principal that a network rule gives to an address, or `null`
+/// @param external `null` if the protocol admits only local users
+/// @param rejections remembers the clients that cannot log in; `null` for none
 public record LoginPolicy(
         @Nullable LoginThrottle throttle,
         LongAdder failures,
         @Nullable CertificateName certificateName,
-        Function<InetAddress, @Nullable Principal> networks) {
+        Function<InetAddress, @Nullable Principal> networks,
+        @Nullable ExternalLogins external,
+        @Nullable RejectedClients rejections) {
 
     /// Admits only clients with credentials, and delays none.
-    public static final LoginPolicy NONE = new LoginPolicy(null, new LongAdder(), null, _ -> null);
+    public static final LoginPolicy NONE =
+            new LoginPolicy(null, new LongAdder(), null, _ -> null, null, null);
 
     public LoginPolicy withoutCertificates() {
-        return new LoginPolicy(throttle, failures, null, networks);
+        return new LoginPolicy(throttle, failures, null, networks, external, rejections);
     }
 
     public LoginPolicy withoutNetworks() {
-        return new LoginPolicy(throttle, failures, certificateName, _ -> null);
+        return new LoginPolicy(
+                throttle, failures, certificateName, _ -> null, external, rejections);
     }
 }

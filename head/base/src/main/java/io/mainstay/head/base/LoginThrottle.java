@@ -173,7 +173,8 @@ public final class LoginThrottle {
         attempt.run(
                 result -> {
                     boolean isRetried =
-                            result instanceof AuthResult.Unavailable
+                            result instanceof AuthResult.Unavailable(String reason)
+                                    && reason.isEmpty()
                                     && waitsLeft > 0
                                     && tryDelay(() -> retries.execute(retry));
                     if (!isRetried) {

@@ -31,7 +31,8 @@ class ClientLoginTest {
     private final SimClock clock = new SimClock(0);
     private final List<Runnable> timers = new ArrayList<>();
     private final LoginThrottle throttle = new LoginThrottle(clock, (_, work) -> timers.add(work));
-    private final LoginPolicy policy = new LoginPolicy(throttle, new LongAdder(), null, _ -> null);
+    private final LoginPolicy policy =
+            new LoginPolicy(throttle, new LongAdder(), null, _ -> null, null, null);
     private final Users users = new Users();
 
     /// Every user has the password [#RIGHT].

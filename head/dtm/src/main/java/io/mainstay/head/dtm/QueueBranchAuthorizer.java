@@ -50,7 +50,10 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         String exchange = address.permissionName();
         if (!isUnrestricted
                 && !address.isWritableBy(
-                        principal.name(), Authorizer.topicWriter(principal), view)) {
+                        principal.name(),
+                        principal.hasMappedPermissions(address.vhost()),
+                        Authorizer.topicWriter(principal),
+                        view)) {
             AuditLog.denied(principal.name(), "write on " + address.describe(), "no permission");
             throw new InvalidDtmRequestException(
                     "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"

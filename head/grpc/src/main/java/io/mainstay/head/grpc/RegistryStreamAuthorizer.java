@@ -24,8 +24,8 @@ final class RegistryStreamAuthorizer {
     private final boolean hasHeader;
     private final ClientLogin login;
 
-    /// The principal from the certificate or the network rule, once there is one.
-    private volatile @Nullable Principal implicitUser;
+    /// The principal from the certificate, the network rule or an identity provider, once there is one.
+    private volatile @Nullable Principal knownUser;
 
     /// The revision of the users that the last result is based on.
     private volatile long checkedRevision;
@@ -74,6 +74,9 @@ final class RegistryStreamAuthorizer {
                             && (hasHeader || login.hasCertificate())) {
                         login.reject(() -> callback.accept(verdict));
                     } else {
+                        if (verdict instanceof AuthResult.Denied) {
+                            login.onRejected(false);
+                        }
                         callback.accept(verdict);
                     }
                 });
@@ -87,8 +90,8 @@ final class RegistryStreamAuthorizer {
         Consumer<AuthResult> done = result -> complete(result, revision, callback);
         if (!authenticator.isRequired()) {
             done.accept(new AuthResult.Granted(Principal.ANONYMOUS));
-        } else if (credentials == null) {
-            Principal user = hasHeader ? null : currentImplicitUser();
+        } else if (credentials == null || knownUser != null) {
+            Principal user = hasHeader && knownUser == null ? null : currentImplicitUser();
             done.accept(user == null ? new AuthResult.Denied() : new AuthResult.Granted(user));
         } else if (isLogin) {
             login.verify(credentials, done);
@@ -103,12 +106,12 @@ final class RegistryStreamAuthorizer {
     }
 
     private @Nullable Principal currentImplicitUser() {
-        Principal known = implicitUser;
+        Principal known = knownUser;
         if (known != null) {
             return authenticator.refresh(known);
         }
         Principal found = login.implicitUser();
-        implicitUser = found;
+        knownUser = found;
         return found;
     }
 
@@ -118,6 +121,9 @@ final class RegistryStreamAuthorizer {
                                 && !login.isAllowed(principal)
                         ? new AuthResult.Denied()
                         : result;
+        if (verdict instanceof AuthResult.Granted(Principal user) && user.external() != null) {
+            knownUser = user;
+        }
         switch (verdict) {
             case AuthResult.Granted granted -> checkedRevision = revision;
             case AuthResult.Denied denied -> checkedRevision = revision;

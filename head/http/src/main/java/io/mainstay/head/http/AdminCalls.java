@@ -3,7 +3,10 @@ package io.mainstay.head.http;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.LoginSessions;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.SingleSignOn;
+import io.mainstay.access.api.VerificationResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.http.router.AdminContext;
@@ -20,7 +23,9 @@ import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -49,7 +54,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private final ConsoleFiles console;
     private final HttpAuthGate gate;
     private final HostHeaderCheck hosts;
-    private final ConsoleSessionStore sessions;
+    private final LoginSessions sessions;
+    private final SessionCookie cookie;
     private final RouteTable<AdminRoute> routes;
 
     AdminCalls(
@@ -67,15 +73,14 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                                 authenticator, () -> ports.requiresAuth(AuthPort.HTTP), true),
                         AdminCalls::challenge);
         this.hosts = HostHeaderCheck.of(web.host(), context.loopback());
-        this.sessions = new ConsoleSessionStore(access, context.clock(), context.publicUrl());
+        this.sessions = context.get(LoginSessions.class);
+        this.cookie = new SessionCookie(sessions, context.publicUrl());
         List<AdminRoute> all = new ArrayList<>(AdminModules.routes(context));
+        ConsoleSessionCalls signIn =
+                new ConsoleSessionCalls(context, authenticator.policy(), cookie);
+        all.addAll(signIn.routes());
         all.addAll(
-                new ConsoleSessionCalls(
-                                access,
-                                authenticator.policy(),
-                                sessions,
-                                context.publicUrl() != null)
-                        .routes());
+                new SingleSignOnCalls(context.find(SingleSignOn.class), sessions, signIn).routes());
         this.routes = new RouteTable<>(all);
     }
 
@@ -122,9 +127,31 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     private void authenticate(
             HttpServerRequest request, @Nullable AdminRoute route, List<String> parts) {
-        Principal signedIn =
-                request.headers().contains("Authorization") ? null : sessions.principal(request);
-        if (signedIn != null) {
+        String token = request.headers().contains("Authorization") ? null : cookie.read(request);
+        VerificationResult session =
+                token == null ? new VerificationResult.Denied() : sessions.checkFast(token);
+        if (token == null || !(session instanceof VerificationResult.NotCached)) {
+            onSessionChecked(request, session, route, parts);
+            return;
+        }
+        Context loop = Vertx.currentContext();
+        request.pause();
+        sessions.check(
+                token,
+                result ->
+                        loop.runOnContext(
+                                _ -> {
+                                    request.resume();
+                                    onSessionChecked(request, result, route, parts);
+                                }));
+    }
+
+    private void onSessionChecked(
+            HttpServerRequest request,
+            VerificationResult session,
+            @Nullable AdminRoute route,
+            List<String> parts) {
+        if (session instanceof VerificationResult.Granted(Principal signedIn)) {
             HttpTrafficMeter.identify(request, signedIn);
             authorize(request, signedIn, true, route, parts);
         } else {

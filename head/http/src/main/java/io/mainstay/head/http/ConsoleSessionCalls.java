@@ -5,9 +5,12 @@ import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.LoginSessions;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
-import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.SingleSignOn;
+import io.mainstay.access.api.VerificationResult;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
@@ -15,6 +18,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -24,30 +28,32 @@ import io.mainstay.head.web.RemoteAddresses;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /// `/api/v1/session`: signs a browser in and out. It gets a session cookie, because a browser has
 /// no safe place to store a password.
 final class ConsoleSessionCalls {
 
-    private static final int BODY_BYTES = 4 << 10;
-    private static final String PATH = "/api/v1/session";
+    static final String PATH = "/api/v1/session";
+
+    private static final int BODY_BYTES = AuthCredentials.MAX_LENGTH;
+    private static final String WRONG_CREDENTIALS = "user or password is wrong";
 
     private final AccessControl access;
     private final Authenticator users;
-    private final ConsoleSessionStore sessions;
+    private final LoginSessions sessions;
+    private final SessionCookie cookie;
+
+    /// Whether the port is behind a proxy, so that all clients appear to come from the proxy's machine.
     private final boolean proxied;
 
-    /// @param proxied whether the port is behind a proxy, so that all clients appear to come from
-    ///     the proxy's machine
-    ConsoleSessionCalls(
-            AccessControl access,
-            LoginPolicy policy,
-            ConsoleSessionStore sessions,
-            boolean proxied) {
-        this.proxied = proxied;
-        this.access = access;
+    ConsoleSessionCalls(AdminContext context, LoginPolicy policy, SessionCookie cookie) {
+        this.proxied = context.publicUrl() != null;
+        this.access = context.get(AccessControl.class);
         this.users = new AccessAuthenticator(access, true, policy);
-        this.sessions = sessions;
+        this.sessions = cookie.sessions();
+        this.cookie = cookie;
     }
 
     List<AdminRoute> routes() {
@@ -74,7 +80,9 @@ final class ConsoleSessionCalls {
 
     private void show(AdminRequest request) {
         Principal principal = request.principal();
-        boolean signedIn = sessions.principal(request.http()) != null;
+        boolean signedIn =
+                cookie.read(request.http()) instanceof String token
+                        && sessions.checkFast(token) instanceof VerificationResult.Granted;
         request.respond(200, toJson(principal, signedIn));
     }
 
@@ -96,56 +104,76 @@ final class ConsoleSessionCalls {
 
     private void onPasswordChecked(AdminRequest request, String name, AuthResult result) {
         switch (result) {
-            case AuthResult.Granted(var identity) -> openSession(request, identity.name());
-            case AuthResult.Denied _ -> {
-                AuditLog.logLimited(
-                        Principal.ANONYMOUS.name(),
-                        "sign-in as " + name + " from " + request.http().remoteAddress(),
-                        "rejected");
-                request.respondError(401, "credentials", "user or password is wrong", "");
-            }
-            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> respondBusy(request);
+            case AuthResult.Granted(Principal user) ->
+                    openSession(request, user, done -> sessions.open(user, done));
+            case AuthResult.Denied denied ->
+                    reject(request, "sign-in as " + name, denied.reasonOr(WRONG_CREDENTIALS));
+            case AuthResult.Unavailable(String reason) when !reason.isEmpty() ->
+                    request.respondError(503, SingleSignOn.Failure.UNREACHABLE.code(), reason, "");
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
+                    request.respondError(
+                            503,
+                            "busy",
+                            "too many password checks are in progress",
+                            "a retry of the same request");
         }
     }
 
-    private static void respondBusy(AdminRequest request) {
-        request.respondError(
-                503,
-                "busy",
-                "too many password checks are in progress",
-                "a retry of the same request");
+    static void reject(AdminRequest request, String action, String reason) {
+        AuditLog.logLimited(
+                Principal.ANONYMOUS.name(),
+                action + " from " + request.http().remoteAddress(),
+                "rejected");
+        request.respondError(401, "credentials", reason, "");
     }
 
-    private void openSession(AdminRequest request, String name) {
-        UserInfo user = access.user(name).orElse(null);
-        boolean guest = name.equals(AccessLimits.GUEST);
-        if (user == null
-                || (guest && proxied)
-                || !GuestRule.isAllowed(name, RemoteAddresses.of(request.http()))) {
-            request.respondError(401, "credentials", "user or password is wrong", "");
-        } else if (!Authorizer.authorize(user.principal(), Action.MONITOR, Resource.CLUSTER)
-                .isAllowed()) {
+    /// Signs a browser in, if the user may use the console.
+    ///
+    /// @param open opens the user's session
+    void openSession(
+            AdminRequest request,
+            Principal user,
+            Consumer<Consumer<Result<LoginSessions.Opened>>> open) {
+        if ((user.name().equals(AccessLimits.GUEST) && proxied)
+                || !GuestRule.isAllowed(user.name(), RemoteAddresses.of(request.http()))) {
+            request.respondError(401, "credentials", WRONG_CREDENTIALS, "");
+        } else if (!Authorizer.authorize(user, Action.MONITOR, Resource.CLUSTER).isAllowed()) {
             request.respondError(
                     403,
                     "role",
-                    "user '"
-                            + name
-                            + "' with role "
-                            + user.role()
-                            + " is not authorized to sign in to the console",
+                    "user '%s' with role %s is not authorized to sign in to the console"
+                            .formatted(user.name(), user.role()),
                     AdminPermission.rolesFor(Action.MONITOR));
         } else {
-            sessions.open(request.http(), user);
-            Principal principal =
-                    new Principal(name, user.role(), user.namespaces()).withHome(user.home());
-            AdminAuditLog.log(principal, "sign-in from " + request.http().remoteAddress(), "done");
-            request.respond(200, toJson(principal, true));
+            open.accept(
+                    request.onLoop(
+                            result ->
+                                    request.respondTo(
+                                            result, opened -> onOpened(request, opened))));
         }
     }
 
+    private void onOpened(AdminRequest request, LoginSessions.Opened session) {
+        cookie.set(request.http(), session.token());
+        AdminAuditLog.log(session.user(), "sign-in from " + request.http().remoteAddress(), "done");
+        request.respond(200, toJson(session.user(), true));
+    }
+
+    /// The CLI sends its session as a Bearer token.
     private void signOut(AdminRequest request) {
-        sessions.signOut(request.http());
-        request.respond(200, new SignedOutJson(false));
+        String token =
+                AuthCredentials.parse(request.http().getHeader("Authorization"))
+                                instanceof AuthCredentials.Bearer(String bearer)
+                        ? bearer
+                        : cookie.read(request.http());
+        cookie.delete(request.http());
+        sessions.close(
+                Objects.requireNonNullElse(token, ""),
+                request.onLoop(
+                        result ->
+                                request.respondTo(
+                                        result,
+                                        _ -> request.respond(200, new SignedOutJson(false)))));
     }
 
     private SessionJson toJson(Principal principal, boolean signedIn) {

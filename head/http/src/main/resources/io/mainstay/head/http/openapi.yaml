@@ -612,7 +612,7 @@ paths:
         "200":
           description: The session has started.
           headers:
-            Set-Cookie: { schema: { type: string }, description: "`mainstay-<port>`: HttpOnly, SameSite=Strict, and Secure with TLS." }
+            Set-Cookie: { schema: { type: string }, description: "`mainstay-<cluster id>`: HttpOnly, SameSite=Strict, and Secure with TLS." }
           content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -621,13 +621,116 @@ paths:
     delete:
       tags: [session]
       operationId: signOut
-      summary: Ends the session that the cookie identifies, if there is one.
+      summary: Ends the session that the cookie or the Bearer token identifies, if there is one.
       security: []
       responses:
         "200":
           description: The caller has no session now.
           content: { application/json: { schema: { $ref: "#/components/schemas/SignedOut" } } }
         "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/session/methods:
+    get:
+      tags: [session]
+      operationId: signInMethods
+      summary: Returns whether the node offers single sign-on.
+      security: []
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/SignInMethods" } } }
+  /api/v1/session/authorization:
+    post:
+      tags: [session]
+      operationId: beginSingleSignOn
+      summary: "Begins the authorization code flow at the OpenID provider."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [redirectUri]
+              properties:
+                redirectUri: { type: string, description: "The URL of the console, as it is registered at the provider." }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Authorization" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/session/code:
+    post:
+      tags: [session]
+      operationId: finishSingleSignOn
+      summary: "Redeems an authorization code, starts a session and sets its cookie."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [code, verifier, redirectUri]
+              properties:
+                code: { type: string }
+                verifier: { type: string, format: password }
+                redirectUri: { type: string, description: "The URL of the console, as it is registered at the provider." }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/session/device:
+    post:
+      tags: [session]
+      operationId: beginDeviceLogin
+      summary: "Begins the device flow at the OpenID provider."
+      security: []
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DeviceGrant" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/session/device/token:
+    post:
+      tags: [session]
+      operationId: finishDeviceLogin
+      summary: "Starts a session once the user has confirmed the code. Until then it responds with 409 and the code authorization-pending or slow-down."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [deviceCode]
+              properties:
+                deviceCode: { type: string, format: password }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DeviceSession" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { description: The login has not been confirmed yet., content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/users:
     get:
       tags: [users]
@@ -860,6 +963,87 @@ paths:
           description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/role-mappings:
+    get:
+      tags: [users]
+      operationId: roleMappings
+      summary: "Lists the roles of the groups and service accounts of identity providers. Requires the ADMIN role."
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RoleMapping" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+  /api/v1/role-mappings/{subject}:
+    parameters:
+      - { name: subject, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [users]
+      operationId: roleMapping
+      summary: Returns a role mapping. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/RoleMapping" } } }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+    put:
+      tags: [users]
+      operationId: putRoleMapping
+      summary: "Creates or replaces a role mapping. Requires the ADMIN role."
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [role]
+              properties:
+                subject: { type: string, description: "`oidc:GROUP`, `ldap:GROUP` or `client:ID`." }
+                role: { $ref: "#/components/schemas/Role" }
+                namespaces: { type: array, items: { type: string }, description: "Empty for all." }
+                home: { type: string, description: "Empty for the first namespace, or `default`." }
+                vhosts: { type: array, items: { type: string }, description: "The virtual hosts with all permissions; empty for those named after the namespaces, or after the home." }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [users]
+      operationId: removeRoleMapping
+      summary: "Deletes a role mapping. Requires the ADMIN role."
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -5126,7 +5310,7 @@ components:
   securitySchemes:
     basic: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
-    session: { type: apiKey, in: cookie, name: mainstay-8700, description: The number in the cookie name is the listener's port. }
+    session: { type: apiKey, in: cookie, name: mainstay-CLUSTER, description: CLUSTER in the cookie name is the cluster's id. }
   parameters:
     KvStore: { name: store, in: query, description: The protocol whose store is meant., schema: { type: string, enum: [etcd, consul], default: etcd } }
     Gid: { name: gid, in: path, required: true, description: The global transaction id., schema: { type: string, maxLength: 128 } }
@@ -5801,6 +5985,48 @@ components:
         home: { $ref: "#/components/schemas/Home" }
         users: { type: boolean, description: Whether any users exist. }
         session: { type: boolean, description: Whether the request was authenticated by a session cookie. }
+    SignInMethods:
+      description: "The ways to sign in besides a password."
+      type: object
+      required: [singleSignOn]
+      properties:
+        singleSignOn: { type: boolean }
+    Authorization:
+      description: "A sign-in that has begun at the OpenID provider."
+      type: object
+      required: [url, state, verifier]
+      properties:
+        url: { type: string, description: "The page that the browser opens." }
+        state: { type: string, description: "Must equal the parameter with which the browser returns." }
+        verifier: { type: string, description: "The secret of PKCE, which the browser keeps." }
+    DeviceGrant:
+      description: "A device's login that awaits confirmation."
+      type: object
+      required: [deviceCode, userCode, url, intervalSeconds, expiresInSeconds]
+      properties:
+        deviceCode: { type: string }
+        userCode: { type: string }
+        url: { type: string, description: "The page at which the user confirms the code." }
+        intervalSeconds: { type: integer, description: "The min time between two polls." }
+        expiresInSeconds: { type: integer }
+    DeviceSession:
+      description: "The session of a device."
+      type: object
+      required: [token, user, role]
+      properties:
+        token: { type: string, description: "Send it as a Bearer token." }
+        user: { type: string }
+        role: { $ref: "#/components/schemas/Role" }
+    RoleMapping:
+      description: "The role of a group or a service account."
+      type: object
+      required: [subject, role, namespaces, home, vhosts]
+      properties:
+        subject: { type: string, description: "`oidc:GROUP`, `ldap:GROUP` or `client:ID`." }
+        role: { $ref: "#/components/schemas/Role" }
+        namespaces: { type: array, items: { type: string }, description: "Empty for all." }
+        home: { type: string, description: "Empty for the first namespace, or `default`." }
+        vhosts: { type: array, items: { type: string }, description: "The virtual hosts with all permissions; empty for those named after the namespaces, or after the home." }
     SignedOut:
       description: The result of signing out.
       type: object

@@ -213,8 +213,7 @@ class AdminAuthenticationTest {
         api.delete("/users/viewer", AdminFixture.root());
         assertThat(api.get("/overview", demoted).status()).isEqualTo(401);
         assertThat(api.get("/overview", removed).status()).isEqualTo(401);
-        assertThat(api.get("/overview", "Cookie", "mainstay-" + api.port() + "=guess").status())
-                .isEqualTo(401);
+        assertThat(api.get("/overview", "Cookie", "mainstay-test=guess").status()).isEqualTo(401);
     }
 
     @Test

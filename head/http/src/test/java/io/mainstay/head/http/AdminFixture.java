@@ -4,7 +4,9 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.access.service.AccessKeyService;
 import io.mainstay.access.service.AccessService;
+import io.mainstay.access.service.LoginStore;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.LoginMachine;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.AccessAuthenticator;
@@ -145,6 +147,7 @@ public final class AdminFixture implements AutoCloseable {
                         InstanceProbe.NONE,
                         MemoryTree.ofJvm(0));
         AccessMachine users = new AccessMachine();
+        LoginMachine logins = new LoginMachine();
         SlotMap slots = new SlotMap(1);
         TopologyMachine topologyMachine = new TopologyMachine(() -> slots);
         messaging = new MessagingService(platform, Duration.ZERO);
@@ -156,7 +159,7 @@ public final class AdminFixture implements AutoCloseable {
                         journal,
                         group ->
                                 switch (group.kind()) {
-                                    case META -> List.of(users, topologyMachine);
+                                    case META -> List.of(users, logins, topologyMachine);
                                     case SERVICES -> List.of(registry.machineFor(group));
                                     case DATA, SCRATCH, SINGLE, KEYSPACE, REGISTRY, KEYS ->
                                             List.of(messaging.machineFor(group));
@@ -173,18 +176,21 @@ public final class AdminFixture implements AutoCloseable {
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(
-                ServiceRuntime.standalone(groups, platform.clock()),
-                groups,
-                topology,
-                topologyMachine::addWatcher,
-                TIMEOUT)) {
+        ServiceRuntime runtime = ServiceRuntime.standalone(groups, platform.clock());
+        if (!messaging.start(runtime, groups, topology, topologyMachine::addWatcher, TIMEOUT)) {
             throw new AssertionError("messaging did not start");
         }
         NodeServices services = new NodeServices();
         services.register(ServiceRegistry.class, registry);
         services.register(PushEngine.class, registry.pushEngine());
         services.register(AccessControl.class, access);
+        new LoginStore(
+                        logins,
+                        users,
+                        groups.meta(),
+                        FeatureGate.at(FormatLevel.NEWEST),
+                        platform.clock())
+                .serve(services, runtime, () -> "test");
         services.register(AccessKeys.class, new AccessKeyService(users, access));
         services.register(Messaging.class, messaging);
         services.register(BrokerDefinitions.class, definitions);

@@ -149,7 +149,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             KafkaRequestDispatcher dispatcher,
             Authenticator authenticator,
             AccessControl access,
-            @Nullable OAuthBearerVerifier oauth,
+            @Nullable OAuthBearerLogin oauth,
             KafkaListenerConfig listener) {
         this.dispatcher = dispatcher;
         this.sasl =

@@ -68,7 +68,7 @@ final class KafkaHead implements Head {
         AccessControl access = context.services().get(AccessControl.class);
         KafkaRequestDispatcher dispatcher =
                 new KafkaRequestDispatcher(config, context.services(), context.platform());
-        OAuthBearerVerifier oauth = OAuthBearerVerifier.start(context);
+        OAuthBearerLogin oauth = OAuthBearerLogin.start(context);
         boolean started = false;
         try {
             for (KafkaListenerConfig listener : config.listeners()) {

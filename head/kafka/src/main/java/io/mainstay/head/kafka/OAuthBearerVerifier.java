@@ -196,7 +196,7 @@ record OAuthBearerVerifier(
                 : new Outcome.Verified(user, token.expiryMs());
     }
 
-    boolean hasExpired(long expiryMs) {
+    private boolean hasExpired(long expiryMs) {
         return expiryMs <= clock.wallMs();
     }
 }

@@ -74,7 +74,7 @@ final class SaslHandler {
 
     private final Authenticator authenticator;
     private final AccessControl access;
-    private final @Nullable OAuthBearerVerifier oauth;
+    private final @Nullable OAuthBearerLogin oauth;
     private final boolean enabled;
 
     /// Empty until a handshake has succeeded.
@@ -93,7 +93,7 @@ final class SaslHandler {
     SaslHandler(
             Authenticator authenticator,
             AccessControl access,
-            @Nullable OAuthBearerVerifier oauth,
+            @Nullable OAuthBearerLogin oauth,
             boolean enabled) {
         this.oauth = oauth;
         this.enabled = enabled;
@@ -126,7 +126,9 @@ final class SaslHandler {
             hasChosenLogin = true;
             logInImplicitly(caller);
         }
-        if (sessionExpiryMs != NO_EXPIRY && oauth != null && oauth.hasExpired(sessionExpiryMs)) {
+        if (sessionExpiryMs != NO_EXPIRY
+                && oauth != null
+                && sessionExpiryMs <= oauth.clock().wallMs()) {
             throw new IOException("its token has expired, and it has not re-authenticated");
         }
     }
@@ -140,6 +142,8 @@ final class SaslHandler {
         } else if (login.hasCertificate()) {
             login.reject(() -> {});
             throw new IOException("its certificate names no user");
+        } else if (authenticator.isRequired()) {
+            login.onRejected(false);
         }
     }
 
@@ -250,7 +254,10 @@ final class SaslHandler {
         if (scram != null) {
             verifyScram(scram, token, login, loop, verified);
         } else if (oauth != null && chosenMechanism.equals(OAuthBearerVerifier.MECHANISM)) {
-            oauth.verify(token, outcome -> onTokenVerified(outcome, login, verified));
+            oauth.authenticate(
+                    token,
+                    login,
+                    (verdict, expiryMs) -> verified.accept(toStep(verdict, new byte[0], expiryMs)));
         } else {
             verifyPlain(
                     token,
@@ -262,7 +269,7 @@ final class SaslHandler {
     private static Step toStep(AuthResult verdict, byte[] challenge, long expiryMs) {
         return switch (verdict) {
             case AuthResult.Granted(Principal user) -> new Step.Success(user, challenge, expiryMs);
-            case AuthResult.Denied _ -> new Step.Failure(INVALID_CREDENTIALS);
+            case AuthResult.Denied denied -> new Step.Failure(denied.reasonOr(INVALID_CREDENTIALS));
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> new Step.Busy();
         };
     }
@@ -325,23 +332,6 @@ final class SaslHandler {
         }
         signature.accept(last);
         return new AuthResult.Granted(user);
-    }
-
-    private static void onTokenVerified(
-            OAuthBearerVerifier.Outcome outcome, ClientLogin login, Consumer<Step> done) {
-        switch (outcome) {
-            case OAuthBearerVerifier.Outcome.Rejected(String reason) ->
-                    login.reject(() -> done.accept(new Step.Failure(reason)));
-            case OAuthBearerVerifier.Outcome.Verified(String user, long expiryMs) ->
-                    login.authenticate(
-                            new AuthCredentials.VerifiedName(user),
-                            verdict ->
-                                    done.accept(
-                                            verdict instanceof AuthResult.Denied
-                                                    ? new Step.Failure(
-                                                            "The token names no user of this cluster")
-                                                    : toStep(verdict, new byte[0], expiryMs)));
-        }
     }
 
     private static boolean isAdmitted(Principal principal, KafkaClientState caller) {

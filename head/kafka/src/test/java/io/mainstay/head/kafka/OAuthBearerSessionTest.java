@@ -103,11 +103,14 @@ class OAuthBearerSessionTest {
                 new SaslHandler(
                         new Users(),
                         null,
-                        new OAuthBearerVerifier(
-                                keys,
-                                ISSUER + "/keys",
-                                new JwtRequirements(ISSUER, List.of("kafka"), List.of()),
-                                "sub",
+                        new OAuthBearerLogin(
+                                new OAuthBearerVerifier(
+                                        keys,
+                                        ISSUER + "/keys",
+                                        new JwtRequirements(ISSUER, List.of("kafka"), List.of()),
+                                        "sub",
+                                        clock),
+                                false,
                                 clock),
                         true);
     }

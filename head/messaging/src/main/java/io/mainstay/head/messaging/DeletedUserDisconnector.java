@@ -1,7 +1,9 @@
 package io.mainstay.head.messaging;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.access.api.NetworkClient;
+import io.mainstay.access.api.SubjectKind;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
@@ -29,8 +31,18 @@ public final class DeletedUserDisconnector {
     }
 
     /// Starts watching for deleted users. Call it before clients are accepted.
-    public static void watch(AccessControl access, ClientConnections clients) {
+    public static void watch(
+            AccessControl access, ExternalLogins external, ClientConnections clients) {
+        external.onChange(
+                () ->
+                        clients.connections().stream()
+                                .filter(connection -> isExternal(connection.info().user()))
+                                .forEach(ClientConnection::recheckPermissions));
         access.onChange(new DeletedUserDisconnector(access, clients)::onUsersChanged);
+    }
+
+    private static boolean isExternal(String user) {
+        return SubjectKind.of(user) != null;
     }
 
     private Map<String, Long> currentUsers() {
@@ -53,9 +65,11 @@ public final class DeletedUserDisconnector {
         for (ClientConnection connection : clients.connections()) {
             String user = connection.info().user();
             Long createdMs = createdMsByUser.get(user);
-            boolean isNetworkClient = user.equals(NetworkClient.NAME) && !before.containsKey(user);
+            boolean isNotStored =
+                    (user.equals(NetworkClient.NAME) || isExternal(user))
+                            && !before.containsKey(user);
             if (isAnyDeleted
-                    && !isNetworkClient
+                    && !isNotStored
                     && (createdMs == null
                             || !createdMs.equals(before.getOrDefault(user, createdMs)))) {
                 connection.close("user '%s' is deleted".formatted(user));

@@ -186,11 +186,7 @@ public final class ListedConnection implements ClientConnection {
 
     private void checkUserExists() throws ClientException {
         if (!user.exists()) {
-            throw new ClientException(
-                    Kind.FORCED,
-                    user.isRevokedNetworkClient()
-                            ? "access without credentials was closed for this network"
-                            : "user '%s' is deleted".formatted(user.name()));
+            throw new ClientException(Kind.FORCED, user.describeRevocation());
         }
     }
 

@@ -22,6 +22,7 @@ public final class MessagingLogin {
 
     private static final String GUEST = "guest";
 
+    private static final String BUSY = "credentials cannot be verified at the moment";
     private static final AuthCredentials DEFAULT_CREDENTIALS =
             new AuthCredentials.Basic(GUEST, GUEST);
 
@@ -83,7 +84,8 @@ public final class MessagingLogin {
                 && (loopback || !loopbackUsers.contains(user.name()))) {
             done.accept(new Outcome.Granted(user));
         } else {
-            reject("no credentials, and no certificate or network rule admits the client", done);
+            String reason = "no credentials, and no certificate or network rule admits the client";
+            client.reject(client.hasCertificate(), () -> done.accept(new Outcome.Rejected(reason)));
         }
     }
 
@@ -95,6 +97,9 @@ public final class MessagingLogin {
         boolean isDefault = credentials.equals(DEFAULT_CREDENTIALS);
         Principal admitted =
                 isDefault && !indirect && authenticator.isRequired() ? client.networkUser() : null;
+        if (admitted != null) {
+            client.onAdmitted();
+        }
         if (admitted != null && isLocalOnly) {
             done.accept(new Outcome.Granted(admitted));
         } else if (admitted != null) {
@@ -127,9 +132,11 @@ public final class MessagingLogin {
     private static Outcome toOutcome(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Granted(Principal principal) -> new Outcome.Granted(principal);
-            case AuthResult.Denied _ -> new Outcome.Rejected("invalid user name or password");
-            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
-                    new Outcome.Rejected("credentials cannot be verified at the moment");
+            case AuthResult.Denied denied ->
+                    new Outcome.Rejected(denied.reasonOr("invalid user name or password"));
+            case AuthResult.Unavailable unavailable ->
+                    new Outcome.Rejected(unavailable.reasonOr(BUSY));
+            case AuthResult.NeedsFullCheck _ -> new Outcome.Rejected(BUSY);
         };
     }
 

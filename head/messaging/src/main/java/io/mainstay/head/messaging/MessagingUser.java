@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node without users allows everything. An ADMIN has full access to any virtual host where it
 /// has no explicit permission entry. A client that a network rule admits has full access to the
-/// virtual host of the rule's namespace, and none to others.
+/// virtual host of the rule's namespace, and none to others. So has the user of an identity
+/// provider, to those of its role mappings.
 public final class MessagingUser implements ClientUser {
 
     private final Authenticator users;
-    private final Principal loginUser;
     private final String vhost;
     private final Resource vhostResource;
+
+    /// Other threads read its name.
+    private volatile Principal loginUser;
 
     /// The revision of the user database that the fields below were read from.
     private long revision = -1;
@@ -59,8 +62,26 @@ public final class MessagingUser implements ClientUser {
         return currentUser() != null;
     }
 
-    boolean isRevokedNetworkClient() {
-        return loginUser.networkClient() != null && !exists();
+    /// Returns the error for a connection whose user no longer [#exists].
+    String describeRevocation() {
+        if (loginUser.external() != null) {
+            return "the login of user '%s' has expired or was revoked".formatted(name());
+        }
+        return loginUser.networkClient() != null
+                ? "access without credentials was closed for this network"
+                : "user '%s' is deleted".formatted(name());
+    }
+
+    /// Continues with the expiry and the groups of newer credentials. Returns false if they are another user's.
+    public boolean renew(Principal renewed) {
+        if (!renewed.name().equals(name())) {
+            return false;
+        }
+        if (renewed.external() != null) {
+            loginUser = renewed.withHome(loginUser.home());
+            revision = -1;
+        }
+        return true;
     }
 
     @Override
@@ -84,6 +105,7 @@ public final class MessagingUser implements ClientUser {
         }
         if (hasFullAccess(view)
                 || (current.networkClient() == null
+                        && current.external() == null
                         && view.permission(current.name(), vhost) != null)) {
             return true;
         }
@@ -122,7 +144,10 @@ public final class MessagingUser implements ClientUser {
     public boolean hasFullAccess(TopologyView view) {
         Principal current = currentUser();
         if (current != null && current.networkClient() != null) {
-            return vhost.equals(current.openVhost());
+            return current.hasOpenVhost(vhost);
+        }
+        if (current != null && current.hasMappedPermissions(vhost)) {
+            return true;
         }
         return current != null
                 && (authDisabled

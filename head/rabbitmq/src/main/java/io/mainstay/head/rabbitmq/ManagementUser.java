@@ -22,9 +22,7 @@ import java.util.List;
 /// administrator has full access, even to virtual hosts where it has no permissions.
 ///
 /// @param principal has the namespaces that the user is bound to
-/// @param openVhost see [Principal#openVhost]
-record ManagementUser(
-        String name, List<String> tags, Principal principal, @Nullable String openVhost) {
+record ManagementUser(String name, List<String> tags, Principal principal) {
 
     /// The name of the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
@@ -34,7 +32,7 @@ record ManagementUser(
     }
 
     ManagementUser(String name, List<String> tags) {
-        this(name, tags, new Principal(name, Role.CLIENT), null);
+        this(name, tags, new Principal(name, Role.CLIENT));
     }
 
     /// A user that is bound to namespaces sees only its own virtual hosts, so it has the tag
@@ -50,8 +48,7 @@ record ManagementUser(
                                                 : tag)
                         .distinct()
                         .toList(),
-                principal,
-                principal.openVhost());
+                principal);
     }
 
     /// A policy can move any queue's messages, so an OPERATOR or a bound user needs full permissions to change one. A user with RabbitMQ's tag `policymaker` has RabbitMQ's rule.
@@ -65,9 +62,9 @@ record ManagementUser(
         }
     }
 
-    /// Whether a network rule makes the caller an OPERATOR of the virtual host.
+    /// Whether a network rule or a role mapping makes the caller an OPERATOR of the virtual host.
     private boolean operates(String vhost) {
-        return vhost.equals(openVhost) && isPolicymaker();
+        return principal.hasOpenVhost(vhost) && isPolicymaker();
     }
 
     boolean isAdministrator() {
@@ -94,7 +91,7 @@ record ManagementUser(
 
     /// Whether the user may read the contents of the virtual host.
     boolean canViewVhost(TopologyView view, String vhost) {
-        return isMonitor() || vhost.equals(openVhost) || view.permission(name, vhost) != null;
+        return isMonitor() || principal.hasOpenVhost(vhost) || view.permission(name, vhost) != null;
     }
 
     /// Whether the user may change the contents of the virtual host, subject to its permissions.

@@ -205,6 +205,7 @@ final class CommandDispatcher {
         boolean needsLogin =
                 !isAllowed(command, Allowed.BEFORE_LOGIN) && !connection.isAnonymousAllowed();
         if (needsLogin && !login.isLoggedIn()) {
+            login.onMissingCredentials();
             return new Reply.Failure(
                     "NOAUTH Authentication required."
                             + (connection.isSentinelPort()

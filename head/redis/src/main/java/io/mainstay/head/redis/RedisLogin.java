@@ -87,6 +87,10 @@ final class RedisLogin {
                 });
     }
 
+    void onMissingCredentials() {
+        clientLogin().onRejected(hasSentCredentials);
+    }
+
     void logIn(Principal principal) {
         tracked.logIn(principal);
         adopt(principal);

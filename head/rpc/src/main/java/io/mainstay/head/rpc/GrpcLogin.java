@@ -98,6 +98,7 @@ public final class GrpcLogin {
         } else if (login.hasCertificate()) {
             login.reject(deny);
         } else {
+            login.onRejected(header != null);
             deny.run();
         }
     }

@@ -11,6 +11,7 @@ import io.mainstay.common.Requester;
 import io.mainstay.common.memory.ResponseScheduler;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.traffic.ClientTraffic;
 
 import org.jspecify.annotations.Nullable;
@@ -144,7 +145,11 @@ public final class UnaryCall {
 
     /// Returns the user of the client's certificate or address, or `null`.
     public @Nullable Principal implicitUser(Authenticator authenticator) {
-        return GrpcLogin.implicitUser(authenticator, GrpcLogin.of(authenticator, call), headers);
+        return GrpcLogin.implicitUser(authenticator, login(authenticator), headers);
+    }
+
+    public ClientLogin login(Authenticator authenticator) {
+        return GrpcLogin.of(authenticator, call);
     }
 
     public ClientTraffic traffic() {

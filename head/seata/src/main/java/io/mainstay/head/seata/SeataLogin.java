@@ -112,6 +112,7 @@ final class SeataLogin {
             done.accept(
                     "an RM needs an authenticated TM connection from the same host, with the same application id and group");
         } else {
+            client.onRejected(false);
             done.accept("the client sent no seata.access-key");
         }
     }

@@ -9,7 +9,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.SocketAddress;
 
@@ -22,6 +24,11 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -37,32 +44,75 @@ public final class GuardedDownloader implements JwksCache.Downloader {
     private final Vertx vertx;
     private final OutboundPolicy policy;
     private final @Nullable ProxySelector proxies;
+    private final @Nullable Path caFile;
+
+    /// @param contentType empty if there is none
+    public record Response(int status, String contentType, Buffer body) {}
 
     public GuardedDownloader(Vertx vertx, OutboundPolicy policy) {
         this(vertx, policy, ProxySelector.getDefault());
     }
 
     GuardedDownloader(Vertx vertx, OutboundPolicy policy, @Nullable ProxySelector proxies) {
+        this(vertx, policy, proxies, null);
+    }
+
+    private GuardedDownloader(
+            Vertx vertx,
+            OutboundPolicy policy,
+            @Nullable ProxySelector proxies,
+            @Nullable Path caFile) {
+        this.caFile = caFile;
         this.vertx = vertx;
         this.policy = policy;
         this.proxies = proxies;
     }
 
+    /// Returns a downloader that trusts the CAs of a PEM file instead of the JDK's.
+    public GuardedDownloader trusting(Path file) {
+        return new GuardedDownloader(vertx, policy, proxies, file);
+    }
+
     @Override
     public byte[] download(URI url, boolean configured) throws IOException {
-        RequestOptions request = checkedRequest(url, configured);
-        HttpClientAgent client =
-                vertx.createHttpClient(
-                        new HttpClientOptions()
-                                .setConnectTimeout(TIMEOUT_MS)
-                                .setProxyOptions(proxyFor(url)));
+        Response response = exchange("GET", url, Map.of(), "", configured);
+        if (response.status() != 200) {
+            throw new IOException("the response has status " + response.status());
+        }
+        return response.body().getBytes();
+    }
+
+    /// Sends one request, and returns the response whatever its status.
+    ///
+    /// @param configured whether an operator named the URL's host
+    public Response exchange(
+            String method,
+            URI url,
+            Map<String, List<String>> headers,
+            String body,
+            boolean configured)
+            throws IOException {
+        RequestOptions request =
+                checkedRequest(url, configured).setMethod(HttpMethod.valueOf(method));
+        headers.forEach((name, values) -> request.getHeaders().set(name, values));
+        HttpClientOptions options =
+                new HttpClientOptions()
+                        .setConnectTimeout(TIMEOUT_MS)
+                        .setProxyOptions(proxyFor(url));
+        if (caFile != null) {
+            options.setTrustOptions(
+                    new PemTrustOptions().addCertValue(Buffer.buffer(Files.readAllBytes(caFile))));
+        }
+        HttpClientAgent client = vertx.createHttpClient(options);
         try {
             return client.request(request)
-                    .compose(sent -> sent.send().compose(GuardedDownloader::readBody))
+                    .compose(
+                            sent ->
+                                    (body.isEmpty() ? sent.send() : sent.send(body))
+                                            .compose(GuardedDownloader::readBody))
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .getBytes();
+                    .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             throw new IOException(String.valueOf(failed.getCause()), failed);
         } catch (TimeoutException slow) {
@@ -117,14 +167,13 @@ public final class GuardedDownloader implements JwksCache.Downloader {
                 : null;
     }
 
-    private static Future<Buffer> readBody(HttpClientResponse response) {
-        if (response.statusCode() != 200) {
-            return Future.failedFuture("the response has status " + response.statusCode());
-        }
-        Promise<Buffer> result = Promise.promise();
+    private static Future<Response> readBody(HttpClientResponse response) {
+        Promise<Response> result = Promise.promise();
+        String type = Objects.requireNonNullElse(response.getHeader("Content-Type"), "");
         Buffer body = Buffer.buffer();
         response.exceptionHandler(result::tryFail)
-                .endHandler(_ -> result.tryComplete(body))
+                .endHandler(
+                        _ -> result.tryComplete(new Response(response.statusCode(), type, body)))
                 .handler(
                         chunk -> {
                             if (body.length() + chunk.length() > MAX_BYTES) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Authenticates an HTTP request and passes its principal to the handler. Responds with 401 for
@@ -73,7 +74,11 @@ public final class HttpAuthGate {
 
     /// Returns the login of the request's client.
     public static ClientLogin login(Authenticator authenticator, HttpServerRequest request) {
-        return new ClientLogin(authenticator, RemoteAddresses.of(request), request.sslSession());
+        return new ClientLogin(
+                authenticator,
+                RemoteAddresses.of(request),
+                request.sslSession(),
+                Objects.requireNonNullElse(request.getHeader(HttpHeaders.USER_AGENT), ""));
     }
 
     /// Authenticates the request. Call on the request's event loop, before the body is read.
@@ -91,6 +96,7 @@ public final class HttpAuthGate {
         } else if (header == null && !isCrossSite(request)) {
             authenticateImplicitly(request, onAuthenticated);
         } else {
+            login(authenticator, request).onRejected(header != null);
             rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
         }
     }
@@ -147,6 +153,7 @@ public final class HttpAuthGate {
             new PendingLogin(request, UNKNOWN_CERTIFICATE, onAuthenticated)
                     .start(done -> login.reject(() -> done.accept(new AuthResult.Denied())));
         } else {
+            login.onRejected(false);
             rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
         }
     }
@@ -218,9 +225,11 @@ public final class HttpAuthGate {
             switch (result) {
                 case AuthResult.Granted(Principal principal) ->
                         admit(request, onAuthenticated, principal);
-                case AuthResult.Denied _ -> rejectionHandler.reject(request, 401, deniedMessage);
-                case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
-                        rejectionHandler.reject(request, 503, BUSY);
+                case AuthResult.Denied denied ->
+                        rejectionHandler.reject(request, 401, denied.reasonOr(deniedMessage));
+                case AuthResult.Unavailable unavailable ->
+                        rejectionHandler.reject(request, 503, unavailable.reasonOr(BUSY));
+                case AuthResult.NeedsFullCheck _ -> rejectionHandler.reject(request, 503, BUSY);
             }
         }
     }

@@ -113,6 +113,9 @@ final class ZooKeeperAuthorizer {
             return true;
         }
         Principal principal = principal();
+        if (principal == null && implicitLogin != null) {
+            implicitLogin.onRejected(hasUser);
+        }
         return principal != null
                 && Authorizer.authorize(principal, action, znodesOf(principal)).isAllowed();
     }

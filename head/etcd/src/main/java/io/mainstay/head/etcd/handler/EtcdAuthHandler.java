@@ -1,6 +1,7 @@
 package io.mainstay.head.etcd.handler;
 
 import io.grpc.Status;
+import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
@@ -33,11 +34,14 @@ record EtcdAuthHandler(EtcdTokenAuthenticator authenticator) {
         ClientLogin login = call.exchange().login();
         login.authenticate(
                 new AuthCredentials.Basic(request.getName(), request.getPassword()),
-                result -> call.execute(() -> onChecked(call, login, result)));
+                result ->
+                        call.execute(() -> onChecked(call, login, request.getPassword(), result)));
     }
 
-    private void onChecked(EtcdCall call, ClientLogin login, AuthResult result) {
+    private void onChecked(EtcdCall call, ClientLogin login, String secret, AuthResult result) {
         switch (result) {
+            case AuthResult.Granted(Principal user) when !LoginTokens.canIssue(user) ->
+                    respond(call, secret);
             case AuthResult.Granted(Principal user) when login.isAllowed(user) ->
                     authenticator
                             .tokens()

@@ -2,6 +2,7 @@ package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
+import io.mainstay.access.api.RoleMappings;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.CoordinationNamespaces;
 import io.mainstay.gateway.api.Gateway;
@@ -40,9 +41,12 @@ public final class AccessRoutes {
                         .routes());
         routes.addAll(new CredentialCalls(access, context.logins()).routes());
         routes.addAll(new AccessKeyCalls(access, context.get(AccessKeys.class)).routes());
+        RoleMappings mappings = context.get(RoleMappings.class);
+        routes.addAll(new RoleMappingCalls(mappings).routes());
         routes.addAll(
                 new NamespaceCalls(
                                 access,
+                                mappings,
                                 new NamespaceUsage(context),
                                 context.find(Documents.class),
                                 context.find(KeyspaceService.class),

@@ -7,6 +7,8 @@ import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.RoleMapping;
+import io.mainstay.access.api.RoleMappings;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
@@ -52,6 +54,7 @@ final class NamespaceCalls {
     private static final String NAMESPACE = NAMESPACES + "/{namespace}";
 
     private final AccessControl access;
+    private final RoleMappings mappings;
     private final NamespaceUsage usage;
     private final @Nullable Documents documents;
     private final @Nullable KeyspaceService keyspace;
@@ -62,6 +65,7 @@ final class NamespaceCalls {
 
     NamespaceCalls(
             AccessControl access,
+            RoleMappings mappings,
             NamespaceUsage usage,
             @Nullable Documents documents,
             @Nullable KeyspaceService keyspace,
@@ -73,6 +77,7 @@ final class NamespaceCalls {
         this.trees = trees;
         this.topics = topics;
         this.access = access;
+        this.mappings = mappings;
         this.usage = usage;
         this.documents = documents;
         this.keyspace = keyspace;
@@ -284,6 +289,13 @@ final class NamespaceCalls {
                     "IN_USE",
                     "user '%s' is bound to namespace '%s'".formatted(user, name),
                     "deleting a namespace without users");
+        } else if (mappings.all().stream().filter(each -> each.names(name)).findFirst().orElse(null)
+                instanceof RoleMapping mapping) {
+            request.respondError(
+                    409,
+                    "IN_USE",
+                    "role mapping '%s' uses namespace '%s'".formatted(mapping.subject(), name),
+                    "deleting a namespace without role mappings");
         } else {
             runSteps(request, name, cleanupSteps(request, name).iterator());
         }

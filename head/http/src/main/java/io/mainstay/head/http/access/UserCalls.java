@@ -299,9 +299,10 @@ final class UserCalls {
     }
 
     private static @Nullable Role parseRole(@Nullable String value) throws BadRequestException {
-        if (value == null) {
-            return null;
-        }
+        return value == null ? null : requireRole(value);
+    }
+
+    static Role requireRole(String value) throws BadRequestException {
         for (Role role : Role.values()) {
             if (role.name().equals(value)) {
                 return role;

@@ -24,7 +24,7 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
     }
 
     private boolean isOpen(String vhost) {
-        return vhost.equals(request.principal().openVhost());
+        return request.principal().hasOpenVhost(vhost);
     }
 
     boolean authorizeAccess(String vhost) {

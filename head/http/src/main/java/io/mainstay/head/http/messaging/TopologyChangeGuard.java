@@ -150,7 +150,7 @@ record TopologyChangeGuard(AdminRequest request, TopologyView view) {
     }
 
     private boolean isExempt(String vhost) {
-        return !request.isSubjectToAcls() || vhost.equals(request.principal().openVhost());
+        return !request.isSubjectToAcls() || request.principal().hasOpenVhost(vhost);
     }
 
     private boolean require(boolean isPermitted, String operation) {

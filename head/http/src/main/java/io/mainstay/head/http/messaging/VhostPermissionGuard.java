@@ -30,8 +30,9 @@ final class VhostPermissionGuard {
         }
         String name = request.pathParam(0);
         TopologyView view = messaging.topology().view();
-        if (!view.isPermittedOutsideMqtt(
-                request.principal().name(), vhost.name(), Operation.READ, name)) {
+        if (!request.principal().hasMappedPermissions(vhost.name())
+                && !view.isPermittedOutsideMqtt(
+                        request.principal().name(), vhost.name(), Operation.READ, name)) {
             request.denyByAcl("read queue '%s' in virtual host '%s'".formatted(name, vhost.name()));
             return false;
         }
@@ -43,6 +44,7 @@ final class VhostPermissionGuard {
     static boolean authorizeAllMessages(
             AdminRequest request, Messaging messaging, VhostView vhost) {
         if (!request.isSubjectToAcls()
+                || request.principal().hasMappedPermissions(vhost.name())
                 || messaging
                         .topology()
                         .view()

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
@@ -46,6 +47,10 @@ public final class RegistryRoutes {
         if (client != null) {
             Principal admitted = context.get(AccessControl.class).admit(client);
             return admitted != null && isVisible(admitted, namespace);
+        }
+        if (principal.external() != null) {
+            return context.get(ExternalLogins.class).refresh(principal) instanceof Principal current
+                    && isVisible(current, namespace);
         }
         if (principal.name().isEmpty()) {
             return !context.ports().requiresAuth(AuthPort.HTTP);

@@ -33,7 +33,10 @@ record QueueTargetGuard(@Nullable Messaging messaging) {
         if (messaging == null
                 || Authorizer.isClusterOperator(user)
                 || address.isWritableBy(
-                        user.name(), Authorizer.topicWriter(user), messaging.topology().view())) {
+                        user.name(),
+                        user.hasMappedPermissions(address.vhost()),
+                        Authorizer.topicWriter(user),
+                        messaging.topology().view())) {
             return true;
         }
         request.denyByAcl("publish to " + address.describe());

@@ -48,6 +48,7 @@ final class ConnectionLogins {
         Principal user = given.isEmpty() ? call.implicitUser(authenticator) : verify(call, given);
         if (user == null) {
             authenticator.policy().failures().increment();
+            call.login(authenticator).onRejected(!given.isEmpty());
             throw NacosAuthenticator.notLoggedIn();
         }
         return user;
@@ -56,12 +57,18 @@ final class ConnectionLogins {
     private @Nullable Principal verify(UnaryCall call, String given) {
         long revision = authenticator.revision();
         if (revision != tokenRevision || !given.equals(token)) {
-            if (!(authenticator.checkFast(new AuthCredentials.Bearer(given))
-                            instanceof AuthResult.Granted(Principal user))
+            AuthCredentials credentials = new AuthCredentials.Bearer(given);
+            AuthResult result = authenticator.checkFast(credentials);
+            if (result instanceof AuthResult.NeedsFullCheck) {
+                // This fetches a new key of the provider, for the client's retry.
+                authenticator.check(credentials, _ -> {});
+            }
+            if (!(result instanceof AuthResult.Granted(Principal user))
                     || !GuestRule.isAllowed(
                             user.name(), call.attributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))) {
                 return null;
             }
+            call.login(authenticator).onAdmitted();
             token = given;
             tokenUser = user;
             tokenRevision = revision;

@@ -57,10 +57,6 @@ record NacosAuthenticator(Authenticator users, LoginTokens tokens, Clock clock)
 
     @Override
     public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
-        if (credentials instanceof AuthCredentials.Bearer) {
-            done.accept(checkFast(credentials));
-        } else {
-            users.check(credentials, done);
-        }
+        users.check(credentials, done);
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.head.nacos.transport;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.head.base.AuthCredentials;
@@ -52,24 +53,24 @@ final class NacosLoginHandler {
         gate.authenticate(
                 call.request(),
                 credentials,
-                user ->
-                        authenticator
-                                .tokens()
-                                .issue(
-                                        user.name(),
-                                        authenticator.clock().wallMs() + VALID_MS,
-                                        token ->
-                                                call.execute(
-                                                        () ->
-                                                                onIssued(
-                                                                        call, revision, user,
-                                                                        token)),
-                                        message ->
-                                                call.execute(
-                                                        () ->
-                                                                call.fail(
-                                                                        NacosException.unavailable(
-                                                                                message)))));
+                user -> {
+                    if (LoginTokens.canIssue(user)) {
+                        issue(call, revision, user);
+                    } else {
+                        respond(call, user, credentials.password(), REFRESH_SECONDS);
+                    }
+                });
+    }
+
+    private void issue(NacosHttpCall call, long revision, Principal user) {
+        authenticator
+                .tokens()
+                .issue(
+                        user.name(),
+                        authenticator.clock().wallMs() + VALID_MS,
+                        token -> call.execute(() -> onIssued(call, revision, user, token)),
+                        message ->
+                                call.execute(() -> call.fail(NacosException.unavailable(message))));
     }
 
     /// If the password changed during its check, the token would be valid for the new one.

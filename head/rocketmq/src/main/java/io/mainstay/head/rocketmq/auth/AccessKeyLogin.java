@@ -60,7 +60,7 @@ public final class AccessKeyLogin {
         if (known != null) {
             done.accept(new AuthResult.Granted(known));
         } else if (signature == null) {
-            login.reject(() -> done.accept(new AuthResult.Denied()));
+            login.reject(false, () -> done.accept(new AuthResult.Denied()));
         } else {
             login.authenticate(signature.accessKey(), loop, () -> verify(signature), done);
         }

@@ -42,6 +42,7 @@ record CallerLogin(Authenticator authenticator, AccessKeys keys, Broker broker) 
         if (signature == null
                 && authenticator.isRequired()
                 && GrpcLogin.implicitUser(authenticator, client, headers) == null) {
+            client.onRejected(false);
             result.complete(new AuthResult.Denied());
         } else {
             login.authenticate(signature, result::complete);

@@ -1,0 +1,60 @@
+package io.mainstay.access.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.access.command.LoginCommand;
+import io.mainstay.access.view.StoredLogin;
+import io.mainstay.common.Result;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class LoginMachineTest {
+    private final LoginMachine machine = new LoginMachine();
+    private long offset;
+
+    private Result<Long> apply(LoginCommand command) {
+        Result<Long> result = machine.apply(++offset, 0, command).reply();
+        machine.publish(offset);
+        return result;
+    }
+
+    private static StoredLogin session(String id, String user, long endsAtMs, String... groups) {
+        return new StoredLogin(id, user, "", List.of(groups), "token", 0, endsAtMs, endsAtMs);
+    }
+
+    @Test
+    void renewalDoesNotRestoreASessionThatHasEnded() {
+        apply(new LoginCommand.PutLogin(session("a", "oidc:ann", 1)));
+        apply(new LoginCommand.RemoveLogin("a"));
+
+        assertThat(apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 2))).isApplied())
+                .isFalse();
+        assertThat(machine.view().logins().isEmpty()).isTrue();
+        assertThat(machine.heapBytes()).isZero();
+    }
+
+    @Test
+    void onlyAChangeOfAccessRaisesTheRevision() {
+        apply(new LoginCommand.PutLogin(session("a", "oidc:ann", 1, "oidc:ops")));
+        apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 2, "oidc:ops")));
+        assertThat(machine.view().revision()).isZero();
+
+        apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 3, "oidc:dev")));
+        assertThat(machine.view().revision()).isEqualTo(offset);
+    }
+
+    @Test
+    void userWithTooManySessionsLosesOnlyItsOwnOldest() {
+        apply(new LoginCommand.PutLogin(session("other", "oidc:bob", 0)));
+        for (int i = 1; i <= LoginMachine.MAX_SESSIONS_PER_USER + 1; i++) {
+            apply(new LoginCommand.PutLogin(session("s" + i, "oidc:ann", i)));
+        }
+
+        assertThat(machine.view().logins().keys())
+                .hasSize(LoginMachine.MAX_SESSIONS_PER_USER + 1)
+                .contains("other", "s2")
+                .doesNotContain("s1");
+    }
+}
