@@ -77,7 +77,9 @@ class CompanyLoginClusterTest {
                         directory,
                         settings.entrySet().stream().map(Object::toString).toArray(String[]::new));
         awaitProblem(true, "no-local-admin");
-        cluster.call("PUT", "/users/" + ROOT, "{\"password\":\"" + PASSWORD + "\"}");
+        String root = cluster.node(1).httpUrl() + "/api/v1/users/" + ROOT;
+        assertThat(TestHttp.call("PUT", root, "{\"password\":\"" + PASSWORD + "\"}").status())
+                .isEqualTo(201);
         asRoot("role-mapping create oidc:ops --role admin");
         asRoot("role-mapping create ldap:ops --role viewer");
         asRoot("role-mapping update ldap:ops --role operator");

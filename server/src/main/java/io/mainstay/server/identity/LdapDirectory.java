@@ -203,7 +203,11 @@ final class LdapDirectory implements IdentityProvider.Directory {
         options.setConnectTimeoutMillis(TIMEOUT_MS);
         options.setResponseTimeoutMillis(TIMEOUT_MS);
         options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
-        return new LDAPConnection(isStartTls(server) ? null : tls.getSocketFactory(), options);
+        return new LDAPConnection(
+                isStartTls(server)
+                        ? null
+                        : new TimedSocketFactory(tls.getSocketFactory(), TIMEOUT_MS),
+                options);
     }
 
     private static boolean isStartTls(URI server) {

@@ -155,7 +155,7 @@ final class OpenIdClient {
             throw malformed(malformed);
         }
         if (!response.indicatesSuccess()) {
-            throw refused(response.toErrorResponse().getErrorObject());
+            return rejected(describe(response.toErrorResponse().getErrorObject()));
         }
         DeviceAuthorizationSuccessResponse grant = response.toSuccessResponse();
         return new Result.Applied<>(
@@ -200,13 +200,15 @@ final class OpenIdClient {
                     OIDCTokenResponseParser.parse(endpoints.send(request.build().toHTTPRequest()));
             return response instanceof OIDCTokenResponse success
                     ? readUser(success.getOIDCTokens(), expected, refreshToken)
-                    : onError(response.toErrorResponse().getErrorObject());
+                    : onError(response.toErrorResponse().getErrorObject(), !refreshToken.isEmpty());
         } catch (ParseException malformed) {
             throw malformed(malformed);
         }
     }
 
-    private static Result<Confirmed> onError(ErrorObject error) throws IOException {
+    /// @param isRefresh whether a session exists, which a wrong client secret must not end at once
+    private static Result<Confirmed> onError(ErrorObject error, boolean isRefresh)
+            throws IOException {
         return switch (String.valueOf(error.getCode())) {
             case "authorization_pending" ->
                     new Result.Rejected<>(Failure.PENDING, "The login has not been confirmed yet");
@@ -217,7 +219,12 @@ final class OpenIdClient {
                     rejected("The login was denied at the provider");
             case "invalid_grant", "expired_token" ->
                     rejected("The code is invalid, has expired or was used already: log in again");
-            default -> throw refused(error);
+            default -> {
+                if (isRefresh) {
+                    throw new IOException(describe(error));
+                }
+                yield rejected(describe(error));
+            }
         };
     }
 
@@ -279,10 +286,9 @@ final class OpenIdClient {
         return new Result.Rejected<>(Failure.REJECTED, message);
     }
 
-    private static IOException refused(ErrorObject error) {
-        return new IOException(
-                "it has refused the request of oidc.client-id: %s (%s)"
-                        .formatted(error.getCode(), error.getDescription()));
+    private static String describe(ErrorObject error) {
+        return "The provider has refused the request of oidc.client-id: %s (%s)"
+                .formatted(error.getCode(), error.getDescription());
     }
 
     private static IOException malformed(ParseException cause) {

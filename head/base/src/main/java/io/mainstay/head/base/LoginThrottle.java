@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,12 @@ public final class LoginThrottle {
     }
 
     /// @param userHash the hash code of the name, whose length the client chooses
-    private record Target(InetAddress address, int userHash) {}
+    private record Target(InetAddress address, int userHash) {
+        /// LDAP ignores letter case, so each spelling of a name would otherwise have its own guesses.
+        static Target of(InetAddress address, String user) {
+            return new Target(address, user.toLowerCase(Locale.ROOT).hashCode());
+        }
+    }
 
     private static final class Bucket {
         /// The time at which the bucket is full again.
@@ -117,7 +123,7 @@ public final class LoginThrottle {
 
     /// Returns whether the address may guess the user's password now.
     synchronized boolean hasToken(InetAddress address, String user) {
-        Bucket bucket = guesses.get(new Target(address, user.hashCode()));
+        Bucket bucket = guesses.get(Target.of(address, user));
         return bucket == null || bucket.hasToken(clock.nanoTime());
     }
 
@@ -133,7 +139,7 @@ public final class LoginThrottle {
             Executor retries,
             Verification verification,
             Consumer<AuthResult> done) {
-        Target target = new Target(address, user.hashCode());
+        Target target = Target.of(address, user);
         retryWhileUnavailable(
                 MAX_WAITS,
                 retries,
