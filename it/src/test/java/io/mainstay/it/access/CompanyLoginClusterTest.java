@@ -58,8 +58,7 @@ class CompanyLoginClusterTest {
     @AutoClose private static OpenIdServer oidc;
     @AutoClose private static TestCluster<NodeProcess> cluster;
 
-    @AutoClose("destroyForcibly")
-    private static Process balancer;
+    @AutoClose private static AutoCloseable balancer;
 
     @BeforeAll
     static void start() throws Exception {
@@ -107,11 +106,12 @@ class CompanyLoginClusterTest {
                             .formatted(node.port("http")));
         }
         Path file = Files.writeString(directory.resolve("haproxy.cfg"), config);
-        balancer =
+        Process process =
                 new ProcessBuilder(TestTools.require("haproxy"), "-f", file.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("haproxy.log").toFile())
                         .start();
+        balancer = process::destroyForcibly;
         Conditions.await(
                 "the load balancer", DEADLINE, () -> TestHttp.get(CONSOLE).status() == 200);
     }
@@ -173,7 +173,8 @@ class CompanyLoginClusterTest {
 
     @Test
     void singleSignOnSurvivesRestartsAndEndsAtTheProvider() throws Exception {
-        oidc.putUser("ann", "ops");
+        // A refresh that a change of the leader interrupts would lose a rotated token.
+        oidc.putUser("ann", "ops", "no-rotation");
         try (HeadlessBrowser browser = HeadlessBrowser.open()) {
             browser.navigate(CONSOLE + "?code=forged&state=forged");
             browser.awaitText("[role=alert]", "was not started in this tab");
@@ -197,8 +198,7 @@ class CompanyLoginClusterTest {
             assertThat(logs()).containsPattern("namespace audited.* by oidc:ann: Done");
 
             for (NodeProcess node : cluster.nodes()) {
-                // Only a kill during a refresh can lose the next refresh token.
-                node.terminate();
+                node.kill();
                 node.restart();
                 Conditions.await(
                         "the session at every node",

@@ -28,8 +28,6 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.platform.Clock;
 
-import picocli.CommandLine.Command;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
