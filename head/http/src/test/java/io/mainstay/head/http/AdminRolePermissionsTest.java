@@ -42,7 +42,12 @@ class AdminRolePermissionsTest {
                         "GET /readyz",
                         "GET /may-stop",
                         "POST /api/v1/session",
-                        "DELETE /api/v1/session");
+                        "DELETE /api/v1/session",
+                        "GET /api/v1/session/methods",
+                        "POST /api/v1/session/authorization",
+                        "POST /api/v1/session/code",
+                        "POST /api/v1/session/device",
+                        "POST /api/v1/session/device/token");
     }
 
     @Test
