@@ -49,6 +49,7 @@ class ClientChosenIdsTest {
                         MachineId.MEMBERS,
                         MachineId.DATA_GROUPS,
                         MachineId.SIGNING_KEY,
+                        MachineId.LOGINS,
                         MachineId.TIERS,
                         MachineId.TABLES,
                         MachineId.REGISTRY_SHARDS,

@@ -60,6 +60,7 @@ class MarkerTest {
                     MachineId.FINDINGS,
                     MachineId.DATA_GROUPS,
                     MachineId.SIGNING_KEY,
+                    MachineId.LOGINS,
                     MachineId.TIERS,
                     MachineId.QUEUE_LOCKS,
                     MachineId.KEYSPACE_GROUP,
