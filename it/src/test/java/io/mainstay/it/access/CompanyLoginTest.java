@@ -17,6 +17,7 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.LongStringHelper;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
@@ -123,8 +124,23 @@ class CompanyLoginTest {
             node.createUser("temporary", "CLIENT");
             node.deleteUser("temporary");
             clients.assertAllWork();
+            NacosScriptClient nacos = new NacosScriptClient(node.nacosAddress());
+            String request =
+                    "GET /v1/ns/service/list?pageNo=1&pageSize=1&namespaceId=shop&accessToken="
+                            + nacos.ok(
+                                            "POST /v1/auth/login username=ann&password="
+                                                    + Slapd.PASSWORD)
+                                    .json()
+                                    .path("accessToken")
+                                    .asString();
+            nacos.ok(request);
             ldap.removeUser("ann");
             clients.awaitAllRejected();
+
+            // Its group still names it.
+            ldap.addUser("ann");
+            amqp("ann", Slapd.PASSWORD, "shop").close();
+            assertThat(nacos.send(request).status()).as("the earlier user's token").isEqualTo(403);
         }
     }
 

@@ -116,6 +116,8 @@ class RequireLoginsTest {
                         DEADLINE,
                         () -> {
                             assertThatThrownBy(clients.get(listener)::send);
+                            // Another application at the same address.
+                            LoggedInClients.amqp(node.amqpPort(), "shop", PASSWORD, "/").close();
                             return TestHttp.call(
                                             "GET",
                                             node.httpUrl() + "/api/v1/overview",

@@ -11,7 +11,7 @@ import java.util.List;
 /// @param namespaces the sorted namespaces that the caller is bound to; empty for all
 /// @param tags RabbitMQ management tags, see [UserTags]; usually empty
 /// @param createdMs Unix time at which the user was created, which distinguishes it from a later
-///     user of the same name; [#NOT_STORED] if the caller did not log in as a stored user
+///     user of the same name; [#NOT_STORED] if the caller did not log in as a stored user or with a stored login
 /// @param home the namespace of requests that name none. The caller may have no rights in it, and
 ///     its requests are then denied.
 /// @param networkClient set if a [NetworkRule] has admitted the caller

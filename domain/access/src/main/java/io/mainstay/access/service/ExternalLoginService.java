@@ -87,9 +87,11 @@ final class ExternalLoginService implements ExternalLogins {
     @Override
     public @Nullable Principal refresh(Principal previous) {
         ExternalIdentity identity = Objects.requireNonNull(previous.external());
-        return identity.isToken()
-                ? store.principalOf(previous.name(), identity.subjects(), identity.expiresAtMs())
-                : store.principalOf(store.view().logins().get(identity.login()));
+        if (identity.isToken()) {
+            return store.principalOf(previous.name(), identity.subjects(), identity.expiresAtMs());
+        }
+        Principal current = store.principalOf(store.view().logins().get(identity.login()));
+        return current != null && current.createdMs() == previous.createdMs() ? current : null;
     }
 
     @Override
@@ -225,7 +227,8 @@ final class ExternalLoginService implements ExternalLogins {
                 () -> {
                     remember(name, password, user);
                     done.accept(
-                            store.principalOf(login) instanceof Principal principal
+                            store.principalOf(store.view().logins().get(login.id()))
+                                            instanceof Principal principal
                                     ? new VerificationResult.Granted(principal)
                                     : new VerificationResult.Denied());
                 };

@@ -140,7 +140,8 @@ public final class LoginStore {
                 user.renewal(),
                 recheckAtMs,
                 Math.min(expiresAtMs, endsAtMs),
-                endsAtMs);
+                endsAtMs,
+                0);
     }
 
     /// Returns a value that changes with the user's role, password, namespaces or home.
@@ -154,7 +155,7 @@ public final class LoginStore {
             return null;
         }
         if (login.isExternal()) {
-            return resolve(login.user(), login.subjects(), login.id(), ExternalIdentity.NO_EXPIRY);
+            return resolve(login.user(), login.subjects(), login, ExternalIdentity.NO_EXPIRY);
         }
         UserRecord user = users().users().get(login.user());
         return user != null && stampOf(user).equals(login.userStamp()) ? user.principal() : null;
@@ -162,12 +163,14 @@ public final class LoginStore {
 
     /// Returns the user of a provider's token, or `null` if it has expired or has no mapped group.
     @Nullable Principal principalOf(String user, List<String> subjects, long expiresAtMs) {
-        return nowMs() < expiresAtMs ? resolve(user, mapped(subjects), "", expiresAtMs) : null;
+        return nowMs() < expiresAtMs ? resolve(user, mapped(subjects), null, expiresAtMs) : null;
     }
 
     /// Only the mappings with the highest role count. The namespaces of another would widen that role.
+    ///
+    /// @param login `null` for a token
     private @Nullable Principal resolve(
-            String user, List<String> subjects, String login, long expiresAtMs) {
+            String user, List<String> subjects, @Nullable StoredLogin login, long expiresAtMs) {
         PersistentMap<String, RoleMapping> mappings = view().mappings();
         List<RoleMapping> found =
                 subjects.stream()
@@ -188,12 +191,12 @@ public final class LoginStore {
                 role,
                 isUnbound ? List.of() : union(granted, RoleMapping::namespaces),
                 List.of(),
-                Principal.NOT_STORED,
+                login == null ? Principal.NOT_STORED : login.createdMs(),
                 granted.getFirst().effectiveHome(),
                 null,
                 new ExternalIdentity(
-                        login,
-                        login.isEmpty() ? subjects : List.of(),
+                        login == null ? "" : login.id(),
+                        login == null ? subjects : List.of(),
                         expiresAtMs,
                         union(granted, RoleMapping::effectiveVhosts)));
     }

@@ -104,7 +104,7 @@ final class LoginTokenSigner implements LoginTokens {
         return SubjectKind.of(name) == SubjectKind.LDAP
                         && users.principalOf(users.view().logins().get(name))
                                 instanceof Principal user
-                ? new Holder(user, "ldap")
+                ? new Holder(user, Long.toString(user.createdMs()))
                 : null;
     }
 

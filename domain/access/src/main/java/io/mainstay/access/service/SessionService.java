@@ -73,7 +73,8 @@ final class SessionService implements LoginSessions {
                                     origin.renewal(),
                                     origin.recheckAtMs(),
                                     Math.min(origin.expiresAtMs(), endsAtMs),
-                                    endsAtMs),
+                                    endsAtMs,
+                                    0),
                     done);
         } else {
             done.accept(ended());
@@ -103,7 +104,8 @@ final class SessionService implements LoginSessions {
                         "",
                         endsAtMs,
                         endsAtMs,
-                        endsAtMs);
+                        endsAtMs,
+                        0);
         Consumer<Boolean> onWritten =
                 isStored -> {
                     if (!isStored) {

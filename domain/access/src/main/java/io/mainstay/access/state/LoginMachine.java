@@ -66,13 +66,21 @@ public final class LoginMachine extends SmallMachine<LoginCommand, Result<Long>>
                             mappings.get(subject) == null
                                     ? notFound("role mapping " + subject)
                                     : setMapping(offset, subject, null);
-                    case LoginCommand.PutLogin(StoredLogin login) -> putLogin(offset, login);
+                    case LoginCommand.PutLogin(StoredLogin login) ->
+                            putLogin(offset, dated(login, timeMs));
                     case LoginCommand.RenewLogin(StoredLogin login) ->
                             logins.get(login.id()) == null
                                     ? notFound("login")
-                                    : setLogin(offset, login.id(), login);
+                                    : setLogin(offset, login.id(), dated(login, timeMs));
                     case LoginCommand.RemoveLogin(String id) -> setLogin(offset, id, null);
                 });
+    }
+
+    /// A login that has expired is not continued, so its connections and tokens stay invalid.
+    private StoredLogin dated(StoredLogin login, long timeMs) {
+        StoredLogin old = logins.get(login.id());
+        return login.withCreatedMs(
+                old != null && timeMs < old.expiresAtMs() ? old.createdMs() : timeMs);
     }
 
     private static Result<Long> notFound(String description) {
@@ -126,7 +134,9 @@ public final class LoginMachine extends SmallMachine<LoginCommand, Result<Long>>
         // A new revision makes every connection recheck its user, so a mere renewal has none.
         if (old != null
                 && old.isExternal()
-                && (login == null || !login.subjects().equals(old.subjects()))) {
+                && (login == null
+                        || login.createdMs() != old.createdMs()
+                        || !login.subjects().equals(old.subjects()))) {
             revision = offset;
         }
         return new Result.Applied<>(offset);

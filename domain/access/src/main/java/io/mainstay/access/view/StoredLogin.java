@@ -13,6 +13,7 @@ import java.util.List;
 /// @param recheckAtMs when the leader next asks the provider, if there is a renewal
 /// @param expiresAtMs when the login ends unless it is renewed
 /// @param endsAtMs the limit of renewals
+/// @param createdMs set by the state machine; distinguishes a later login with the same id
 @Encoded
 public record StoredLogin(
         String id,
@@ -22,10 +23,16 @@ public record StoredLogin(
         String renewal,
         long recheckAtMs,
         long expiresAtMs,
-        long endsAtMs) {
+        long endsAtMs,
+        long createdMs) {
 
     public StoredLogin {
         subjects = List.copyOf(subjects);
+    }
+
+    public StoredLogin withCreatedMs(long timeMs) {
+        return new StoredLogin(
+                id, user, userStamp, subjects, renewal, recheckAtMs, expiresAtMs, endsAtMs, timeMs);
     }
 
     public boolean isExternal() {

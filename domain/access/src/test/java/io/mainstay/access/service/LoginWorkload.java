@@ -94,7 +94,8 @@ final class LoginWorkload implements SimWorkload {
                         "",
                         0,
                         Long.MAX_VALUE,
-                        number);
+                        number,
+                        0);
         LoginCommand command =
                 switch (random.nextInt(6)) {
                     case 0 -> new LoginCommand.PutMapping(WriteCondition.ALWAYS, STAFF);

@@ -21,7 +21,7 @@ class LoginMachineTest {
     }
 
     private static StoredLogin session(String id, String user, long endsAtMs, String... groups) {
-        return new StoredLogin(id, user, "", List.of(groups), "token", 0, endsAtMs, endsAtMs);
+        return new StoredLogin(id, user, "", List.of(groups), "token", 0, endsAtMs, endsAtMs, 0);
     }
 
     @Test

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,21 +38,25 @@ public final class ClientLogin {
     private final @Nullable SocketAddress remote;
     private final @Nullable SSLSession tls;
     private final String agent;
+    private final String uri;
 
     /// @param remote the peer of the socket, never an address from a header
     /// @param tls the session after its handshake; `null` for plaintext
     public ClientLogin(
             Authenticator authenticator, @Nullable SocketAddress remote, @Nullable SSLSession tls) {
-        this(authenticator, remote, tls, "");
+        this(authenticator, remote, tls, "", "");
     }
 
     /// @param agent the `User-Agent` of an HTTP client
+    /// @param uri that of its request; empty for other protocols
     public ClientLogin(
             Authenticator authenticator,
             @Nullable SocketAddress remote,
             @Nullable SSLSession tls,
-            String agent) {
+            String agent,
+            String uri) {
         this.agent = agent;
+        this.uri = uri;
         this.authenticator = authenticator;
         this.policy = authenticator.policy();
         this.remote = remote;
@@ -183,19 +188,29 @@ public final class ClientLogin {
     /// Records a login that the head has verified itself.
     public void onAdmitted() {
         if (policy.rejections() instanceof RejectedClients rejections
-                && address() instanceof InetAddress address) {
-            rejections.onAdmitted(address, agent);
+                && rejections.hasPending()
+                && attempt() instanceof RejectedClients.Attempt attempt) {
+            rejections.onAdmitted(attempt);
         }
     }
 
-    /// Records a rejection for the node's status. [#reject] includes it. A person who uses a browser or the CLI sees the error at once.
+    /// Records a rejection for the node's status; [#reject] includes it. Browsers and the CLI are
+    /// exempt, because their user sees the error at once.
     public void onRejected(boolean hadCredentials) {
         if (policy.rejections() instanceof RejectedClients rejections
-                && address() instanceof InetAddress address
                 && !agent.startsWith("Mozilla/")
-                && !agent.equals("mainstay")) {
-            rejections.onRejected(address, agent, hadCredentials);
+                && !agent.equals("mainstay")
+                && attempt() instanceof RejectedClients.Attempt attempt) {
+            rejections.onRejected(attempt, hadCredentials);
         }
+    }
+
+    private RejectedClients.@Nullable Attempt attempt() {
+        return remote instanceof InetSocketAddress socket && !socket.isUnresolved()
+                ? new RejectedClients.Attempt(
+                        socket.getAddress(),
+                        uri.isEmpty() ? socket.getPort() : Objects.hash(agent, uri))
+                : null;
     }
 
     /// Counts a failed login, and runs `respond`, after a delay if the address fails often.

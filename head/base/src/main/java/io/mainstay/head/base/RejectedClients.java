@@ -4,83 +4,88 @@ import io.mainstay.platform.Clock;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Remembers the clients of one listener that have failed to log in, and have not succeeded since.
-/// Thread-safe.
+/// Remembers the addresses from which clients of one listener have recently failed to log in. Thread-safe.
+///
+/// Some clients send credentials only after a rejection. So a rejection counts only if the same attempt
+/// does not succeed soon after. Other successes change nothing, because applications share addresses.
 public final class RejectedClients {
     /// Longer than the longest backoff of most clients.
     static final Duration MAX_AGE = Duration.ofMinutes(2);
 
-    /// Fewer rejections may be a typing error, or clients that send credentials only after a challenge.
+    /// Fewer may be a typing error.
     static final int MIN_REJECTIONS = 3;
 
-    static final int MAX_CLIENTS = 200;
-
-    /// @param agentHash distinguishes the programs at one address
-    private record Client(InetAddress address, int agentHash) {}
-
-    private record History(int count, boolean hadCredentials, long firstNanos, long lastNanos) {}
-
-    /// A client that answers a challenge has done so by then.
     private static final long CHALLENGE_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int MAX_PENDING = 1_000;
+    private static final int MAX_SOURCES = 200;
+
+    /// @param id the port of a connection, or a hash of an HTTP request, whose retry may use another connection
+    record Attempt(InetAddress address, int id) {}
+
+    private record Rejection(boolean hadCredentials, long nanos) {}
 
     private final String listener;
     private final Clock clock;
-    private final Map<Client, History> clients = new ConcurrentHashMap<>();
+    private final Map<Attempt, Rejection> pending = new ConcurrentHashMap<>();
+
+    /// The times of the latest rejections that count, by the description of their source. Guarded by this object.
+    private final Map<String, ArrayDeque<Long>> counted = new TreeMap<>();
 
     RejectedClients(String listener, Clock clock) {
         this.listener = listener;
         this.clock = clock;
     }
 
-    void onRejected(InetAddress address, String agent, boolean hadCredentials) {
-        Client client = new Client(address, agent.hashCode());
-        long now = clock.nanoTime();
-        if (clients.size() < MAX_CLIENTS || clients.containsKey(client)) {
-            clients.merge(
-                    client,
-                    new History(1, hadCredentials, now, now),
-                    (old, _) ->
-                            new History(
-                                    Math.min(old.count() + 1, MIN_REJECTIONS),
-                                    hadCredentials,
-                                    old.firstNanos(),
-                                    now));
+    void onRejected(Attempt attempt, boolean hadCredentials) {
+        if (pending.size() < MAX_PENDING) {
+            pending.putIfAbsent(attempt, new Rejection(hadCredentials, clock.nanoTime()));
         }
     }
 
-    void onAdmitted(InetAddress address, String agent) {
-        if (!clients.isEmpty()) {
-            clients.remove(new Client(address, agent.hashCode()));
-        }
+    boolean hasPending() {
+        return !pending.isEmpty();
     }
 
-    /// Returns a line for each address. It has no user names, which may be mistyped passwords.
-    List<String> describe() {
+    void onAdmitted(Attempt attempt) {
+        pending.remove(attempt);
+    }
+
+    /// Returns a line for each address. It has no user names, which may be mistyped passwords. Call it periodically.
+    synchronized List<String> describe() {
         long now = clock.nanoTime();
-        clients.values().removeIf(history -> now - history.lastNanos() > MAX_AGE.toNanos());
-        List<Map.Entry<Client, History>> lasting =
-                clients.entrySet().stream()
-                        .filter(each -> now - each.getValue().firstNanos() >= CHALLENGE_NANOS)
-                        .toList();
-        if (lasting.stream().mapToInt(each -> each.getValue().count()).sum() < MIN_REJECTIONS) {
-            return List.of();
+        pending.forEach(
+                (attempt, rejection) -> {
+                    if (now - rejection.nanos() >= CHALLENGE_NANOS
+                            && pending.remove(attempt, rejection)) {
+                        count(attempt.address(), rejection);
+                    }
+                });
+        counted.values().forEach(times -> times.removeIf(nanos -> now - nanos > MAX_AGE.toNanos()));
+        counted.values().removeIf(ArrayDeque::isEmpty);
+        return counted.values().stream().mapToInt(ArrayDeque::size).sum() < MIN_REJECTIONS
+                ? List.of()
+                : List.copyOf(counted.keySet());
+    }
+
+    private void count(InetAddress address, Rejection rejection) {
+        String source =
+                "%s from %s (%s credentials)"
+                        .formatted(
+                                listener,
+                                address.getHostAddress(),
+                                rejection.hadCredentials() ? "invalid" : "no");
+        if (counted.size() < MAX_SOURCES || counted.containsKey(source)) {
+            ArrayDeque<Long> times = counted.computeIfAbsent(source, _ -> new ArrayDeque<>());
+            times.addLast(rejection.nanos());
+            if (times.size() > MIN_REJECTIONS) {
+                times.removeFirst();
+            }
         }
-        return lasting.stream()
-                .map(
-                        each ->
-                                "%s from %s (%s credentials)"
-                                        .formatted(
-                                                listener,
-                                                each.getKey().address().getHostAddress(),
-                                                each.getValue().hadCredentials()
-                                                        ? "invalid"
-                                                        : "no"))
-                .sorted()
-                .distinct()
-                .toList();
     }
 }

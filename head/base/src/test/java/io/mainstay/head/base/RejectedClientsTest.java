@@ -10,33 +10,35 @@ import java.net.InetAddress;
 import java.time.Duration;
 
 class RejectedClientsTest {
-    private static final InetAddress HOST = InetAddress.ofLiteral("10.0.0.5");
-
     private final SimClock clock = new SimClock(0);
-    private final RejectedClients clients = new RejectedClients("eureka", clock);
+    private final RejectedClients clients = new RejectedClients("redis", clock);
 
-    private void rejectRepeatedly(String agent) {
+    private static RejectedClients.Attempt connection(int port) {
+        return new RejectedClients.Attempt(InetAddress.ofLiteral("10.0.0.5"), port);
+    }
+
+    /// Rejects one connection, and admits another, or the same.
+    private void rejectRepeatedly(int rejectedPort, int admittedPort) {
         for (int i = 0; i < RejectedClients.MIN_REJECTIONS; i++) {
             assertThat(clients.describe()).isEmpty();
-            clients.onRejected(HOST, agent, false);
+            clients.onRejected(connection(rejectedPort), false);
+            clients.onAdmitted(connection(admittedPort));
             clock.advance(Duration.ofSeconds(30));
         }
     }
 
     @Test
-    void clientIsReportedUntilItLogsIn() {
-        rejectRepeatedly("orders");
-        clients.onAdmitted(HOST, "another program");
-        assertThat(clients.describe()).containsExactly("eureka from 10.0.0.5 (no credentials)");
+    void clientIsReportedAlthoughAnotherAtItsAddressLogsIn() {
+        rejectRepeatedly(1, 2);
+        assertThat(clients.describe()).containsExactly("redis from 10.0.0.5 (no credentials)");
 
-        clients.onAdmitted(HOST, "orders");
+        clock.advance(RejectedClients.MAX_AGE);
         assertThat(clients.describe()).isEmpty();
     }
 
     @Test
-    void clientThatGivesUpIsForgotten() {
-        rejectRepeatedly("orders");
-        clock.advance(RejectedClients.MAX_AGE);
+    void clientThatAnswersTheChallengeIsNotReported() {
+        rejectRepeatedly(1, 1);
         assertThat(clients.describe()).isEmpty();
     }
 }

@@ -43,7 +43,10 @@ record OAuthBearerLogin(
                     if (hasProvider
                             && OAuthBearerVerifier.parse(message)
                                     instanceof OAuthBearerClientInitialResponse response) {
-                        authenticateExternal(response, login, done);
+                        authenticateExternal(
+                                response,
+                                login,
+                                localUsers == null ? done : explaining(reason, done));
                     } else {
                         deny(reason, login, done);
                     }
@@ -71,6 +74,19 @@ record OAuthBearerLogin(
                                         });
                     }
                 });
+    }
+
+    /// The token may be meant for either purpose, so a denial gives both reasons.
+    private static Callback explaining(String localReason, Callback done) {
+        return (result, expiryMs) ->
+                done.onResult(
+                        result instanceof AuthResult.Denied(String reason)
+                                        && !reason.equals(localReason)
+                                ? new AuthResult.Denied(
+                                        "For kafka.oauth-issuer: %s. For oidc.issuer: %s"
+                                                .formatted(localReason, reason))
+                                : result,
+                        expiryMs);
     }
 
     private static void authenticateExternal(

@@ -78,7 +78,8 @@ public final class HttpAuthGate {
                 authenticator,
                 RemoteAddresses.of(request),
                 request.sslSession(),
-                Objects.requireNonNullElse(request.getHeader(HttpHeaders.USER_AGENT), ""));
+                Objects.requireNonNullElse(request.getHeader(HttpHeaders.USER_AGENT), ""),
+                request.uri());
     }
 
     /// Authenticates the request. Call on the request's event loop, before the body is read.
