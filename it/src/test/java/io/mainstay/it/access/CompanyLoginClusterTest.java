@@ -21,6 +21,7 @@ import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.tools.TestTools;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,7 @@ class CompanyLoginClusterTest {
         assertThat(TestHttp.call("PUT", root, "{\"password\":\"" + PASSWORD + "\"}").status())
                 .isEqualTo(201);
         asRoot("role-mapping create oidc:ops --role admin");
+        asRoot("role-mapping create oidc:ops-viewers --role viewer");
         asRoot("role-mapping create ldap:ops --role viewer");
         asRoot("role-mapping update ldap:ops --role operator");
         startBalancer();
@@ -210,6 +212,47 @@ class CompanyLoginClusterTest {
             Conditions.await(
                     "its end at every node", DEADLINE, () -> statuses(browser).equals("401"));
         }
+    }
+
+    @Test
+    void pausedLeaderUsesNoRefreshTokenTwice() throws Exception {
+        oidc.putUser("paula", "ops");
+        NodeProcess leader =
+                cluster.node(
+                        Conditions.awaitValue(
+                                "the leader", DEADLINE, CompanyLoginClusterTest::metaLeader));
+        NodeProcess other =
+                cluster.nodes().stream()
+                        .filter(node -> !node.equals(leader))
+                        .findFirst()
+                        .orElseThrow();
+        String session = oidc.signIn(other.httpUrl(), "paula");
+        leader.process().pause();
+        try {
+            oidc.putUser("paula", "ops-viewers");
+            Conditions.await(
+                    "a refresh",
+                    DEADLINE,
+                    () -> get(other, "/session", session).body().contains("VIEWER"));
+        } finally {
+            leader.process().resume();
+        }
+        oidc.putUser("paula", "ops");
+        Conditions.await(
+                "a later refresh",
+                DEADLINE,
+                () -> get(leader, "/session", session).body().contains("ADMIN"));
+    }
+
+    private static @Nullable Integer metaLeader() throws Exception {
+        Object status =
+                CliJson.parse(get(cluster.node(1), "/cluster", SecuredNode.basic(ROOT)).body());
+        return CliJson.list(status, "groups").stream()
+                .filter(group -> "meta".equals(CliJson.member(group, "name")))
+                .map(group -> ((Number) CliJson.member(group, "leader")).intValue())
+                .filter(id -> id > 0)
+                .findFirst()
+                .orElse(null);
     }
 
     @Test

@@ -17,6 +17,8 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.LongStringHelper;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.platform.sim.LongTest;
@@ -37,10 +39,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.lang.reflect.Field;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -137,9 +135,9 @@ class CompanyLoginTest {
             ldap.removeUser("ann");
             clients.awaitAllRejected();
 
-            // Its group still names it.
+            // Its group still names it. The rejection of the other spelling is remembered.
             ldap.addUser("ann");
-            amqp("ann", Slapd.PASSWORD, "shop").close();
+            amqp("Ann", Slapd.PASSWORD, "shop").close();
             assertThat(nacos.send(request).status()).as("the earlier user's token").isEqualTo(403);
         }
     }
@@ -322,6 +320,12 @@ class CompanyLoginTest {
     }
 
     @Test
+    void lastLocalAdminStaysWhileMappingsExist() throws Exception {
+        assertThat(node.api(ROOT, "DELETE /users/" + ROOT, "", 409))
+                .contains("role mappings exist");
+    }
+
+    @Test
     void namespaceOfAMappingCannotBeDeleted() throws Exception {
         node.api(
                 ROOT,
@@ -360,46 +364,52 @@ class CompanyLoginTest {
         node.api(
                 "",
                 "POST /session/code",
-                authorize("dora").replaceFirst("'verifier':'[^']{5}", "'verifier':'other"),
+                authorize("dora").replaceFirst("(?<=verifier\":\").{5}", "other"),
                 401);
         oidc.putUser("dora", "unmapped");
         assertThat(node.api("", "POST /session/code", authorize("dora"), 403))
                 .contains("has no role");
     }
 
-    /// Returns the body that redeems a new code.
     private static String authorize(String user) throws Exception {
-        String flow =
-                node.api(
-                        "",
-                        "POST /session/authorization",
-                        "{'redirectUri':'" + CONSOLE + "'}",
-                        200);
-        assertThat(field(flow, "url")).contains("code_challenge_method=S256");
-        return "{'code':'%s','verifier':'%s','redirectUri':'%s'}"
-                .formatted(
-                        oidc.authorize(field(flow, "url"), user), field(flow, "verifier"), CONSOLE);
+        return oidc.newRedemption(node.url("http", ""), user);
     }
 
-    /// Returns the cookie's token as an `Authorization` header.
     private static String signIn(String redemption) throws Exception {
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> response =
-                    client.send(
-                            HttpRequest.newBuilder(
-                                            URI.create(node.url("http", "/api/v1/session/code")))
-                                    .POST(
-                                            HttpRequest.BodyPublishers.ofString(
-                                                    redemption.replace('\'', '"')))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-            return "Bearer "
-                    + response.headers()
-                            .firstValue("Set-Cookie")
-                            .orElseThrow()
-                            .split("[=;]", -1)[1];
+        return oidc.redeem(node.url("http", ""), redemption);
+    }
+
+    @Test
+    @LongTest
+    void restoreEndsAllSessions(@TempDir Path home) throws Exception {
+        oidc.putUser("rita", "shop");
+        String session = oidc.signIn(node.url("http", ""), "rita");
+        CliRunner cli = new CliRunner(home);
+        Map<String, String> asRoot =
+                Map.of(
+                        "MAINSTAY_SERVER",
+                        node.url("http", ""),
+                        "MAINSTAY_USER",
+                        ROOT,
+                        "MAINSTAY_PASSWORD",
+                        SecuredNode.PASSWORD);
+        assertThat(cli.run(asRoot, "backup", "node.backup").exitCode()).isZero();
+        assertThat(cli.run(Map.of(), "restore", "node.backup", "--data", "copy/data").exitCode())
+                .isZero();
+        try (EmbeddedNode copy = EmbeddedNode.start(home.resolve("copy"))) {
+            String url = copy.httpUrl() + "/api/v1/session";
+            assertThat(
+                            TestHttp.call(
+                                            "GET",
+                                            url,
+                                            "",
+                                            "application/json",
+                                            "Authorization",
+                                            session)
+                                    .status())
+                    .isEqualTo(401);
         }
+        assertThat(whoIs(session)).startsWith("oidc:rita");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.mainstay.it.NodeJsProgram;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestHttp;
 
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,7 @@ final class OpenIdServer implements AutoCloseable {
     }
 
     /// Signs in as a browser would, and returns the authorization code.
-    String authorize(String url, String user) throws Exception {
+    private String authorize(String url, String user) throws Exception {
         try (HttpClient browser = newBrowser()) {
             URI next = URI.create(url);
             while (!next.toString().startsWith(redirectUri)) {
@@ -142,6 +143,42 @@ final class OpenIdServer implements AutoCloseable {
             }
             assertThat(next.getQuery()).startsWith("code=");
             return next.getQuery().split("[=&]", -1)[1];
+        }
+    }
+
+    /// Signs in at a node, and returns the session as an `Authorization` header.
+    String signIn(String nodeUrl, String user) throws Exception {
+        return redeem(nodeUrl, newRedemption(nodeUrl, user));
+    }
+
+    /// Returns the body of the request that redeems a new code.
+    String newRedemption(String nodeUrl, String user) throws Exception {
+        Object flow =
+                CliJson.parse(
+                        TestHttp.call(
+                                        "POST",
+                                        nodeUrl + "/api/v1/session/authorization",
+                                        CliJson.write(Map.of("redirectUri", redirectUri)))
+                                .body());
+        String code = authorize(String.valueOf(CliJson.member(flow, "url")), user);
+        return "{\"code\":\"%s\",\"verifier\":\"%s\",\"redirectUri\":\"%s\"}"
+                .formatted(code, CliJson.member(flow, "verifier"), redirectUri);
+    }
+
+    String redeem(String nodeUrl, String redemption) throws Exception {
+        try (HttpClient client = newBrowser()) {
+            HttpResponse<String> response =
+                    client.send(
+                            HttpRequest.newBuilder(URI.create(nodeUrl + "/api/v1/session/code"))
+                                    .POST(HttpRequest.BodyPublishers.ofString(redemption))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+            return "Bearer "
+                    + response.headers()
+                            .firstValue("Set-Cookie")
+                            .orElseThrow()
+                            .split("[=;]", -1)[1];
         }
     }
 

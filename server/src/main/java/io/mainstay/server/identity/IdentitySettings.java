@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -211,6 +212,12 @@ public final class IdentitySettings {
                     CLIENT_SECRET,
                     "is set, but " + CLIENT_ID + " is not");
             require(values.list(SCOPES).contains("openid"), SCOPES, "must include openid");
+            require(
+                    !values.text("kafka.oauth-issuer").equals(values.text(ISSUER))
+                            || Collections.disjoint(
+                                    values.list("kafka.oauth-audiences"), values.list(AUDIENCES)),
+                    AUDIENCES,
+                    "must not repeat an audience of kafka.oauth-audiences, whose tokens log in as the local user of their name");
             require(isSet(USER_CLAIM), USER_CLAIM, "is empty");
             require(isSet(GROUPS_CLAIM), GROUPS_CLAIM, "is empty");
         }

@@ -30,6 +30,9 @@ class IdentitySettingsTest {
         assertRejected(
                 "oidc.issuer=http://login.example.org oidc.client-id=a", "must be an https://");
         assertRejected("oidc.issuer=https://login.example.org", "needs oidc.client-id or");
+        assertRejected(
+                "oidc.issuer=https://a oidc.audiences=x kafka.oauth-issuer=https://a kafka.oauth-audiences=x",
+                "must not repeat an audience");
         assertRejected("ldap.urls=ldaps://a", "ldap.user-base is required");
         assertRejected(LDAP + "ldap.urls=ldaps://a/dc=a", "ldap.urls must list URLs");
         assertRejected(LDAP + "ldap.bind-dn=cn=a", "needs ldap.bind-password");

@@ -9,6 +9,8 @@ import io.mainstay.common.codec.Tag;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.group.FormatLevel;
 
+import org.jspecify.annotations.Nullable;
+
 /// A change to role mappings or logins. The raft log contains no session's token, but it does contain
 /// the refresh tokens of the OpenID provider.
 @Encoded
@@ -26,10 +28,21 @@ public sealed interface LoginCommand {
     @Tag(3)
     record PutLogin(StoredLogin login) implements LoginCommand {}
 
-    /// Replaces a login, unless it was removed meanwhile.
+    /// Changes a login, unless it was changed or removed meanwhile.
+    ///
+    /// @param recheckAtMs that of the login as it was read; every change gives it another
+    /// @param next `null` removes the login
     @Tag(4)
-    record RenewLogin(StoredLogin login) implements LoginCommand {}
+    record ReplaceLogin(String id, long recheckAtMs, @Nullable StoredLogin next)
+            implements LoginCommand {}
 
     @Tag(5)
     record RemoveLogin(String id) implements LoginCommand {}
+
+    /// Postpones the end of an LDAP user that is in use.
+    @Tag(6)
+    record ExtendLogin(String id, long endsAtMs) implements LoginCommand {}
+
+    @Tag(7)
+    record RemoveAllLogins() implements LoginCommand {}
 }

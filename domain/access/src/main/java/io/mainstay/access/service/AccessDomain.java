@@ -21,8 +21,12 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /// Plugs users and roles into the node. Their state is stored in the `meta` raft group.
 public final class AccessDomain implements Domain {
@@ -31,6 +35,7 @@ public final class AccessDomain implements Domain {
     private final SigningKeyMachine signingKey = new SigningKeyMachine();
     private final LoginMachine logins = new LoginMachine();
     private final DomainContext context;
+    private @Nullable LoginStore loginStore;
 
     private AccessDomain(DomainContext context) {
         this.context = context;
@@ -59,6 +64,7 @@ public final class AccessDomain implements Domain {
                         groups.meta(),
                         context.placement(),
                         context.platform().clock());
+        loginStore = store;
         store.serve(
                 context.services(),
                 context.services().get(ServiceRuntime.class),
@@ -67,7 +73,12 @@ public final class AccessDomain implements Domain {
                 .register(
                         LoginTokens.class, new LoginTokenSigner(groups.meta(), store, signingKey));
         AccessService access =
-                AccessService.open(context.platform(), groups.meta(), machine, context.placement());
+                AccessService.open(
+                        context.platform(),
+                        groups.meta(),
+                        machine,
+                        context.placement(),
+                        () -> !logins.view().mappings().isEmpty());
         context.platform()
                 .memory()
                 .store(StoreKind.ACCESS)
@@ -89,10 +100,12 @@ public final class AccessDomain implements Domain {
                         kind -> quota(context.services().get(AccessControl.class), kind));
     }
 
-    /// Users, passwords, tokens, keys, role mappings and sessions are those of the backup, so a later revocation is lost. Versions
-    /// are hashes of the content, and login tokens and sessions expire by the clock.
+    /// Users, passwords, tokens, keys and role mappings are those of the backup, so a later revocation is lost. Versions
+    /// are hashes of the content, and login tokens expire by the clock. Sessions end, because nobody could repeat a lost sign-out.
     @Override
-    public void afterRestore() {}
+    public void afterRestore() throws IOException, InterruptedException {
+        Objects.requireNonNull(loginStore).removeAllLogins();
+    }
 
     @Override
     public void close() {

@@ -1,5 +1,6 @@
 package io.mainstay.access.service;
 
+import io.mainstay.access.api.AccessConflict;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -64,6 +66,7 @@ public final class AccessService implements AccessControl {
     private final CommandWriter<Result<Long>> commands;
     private final PasswordHashExecutor hashExecutor;
     private final CredentialVerifier verifier;
+    private final BooleanSupplier hasRoleMappings;
 
     /// The condition of every [AccessCommand.Put]; see [#when].
     private final WriteCondition condition;
@@ -74,7 +77,9 @@ public final class AccessService implements AccessControl {
             AccessMachine machine,
             RaftGroup meta,
             FeatureGate features,
-            PasswordHashExecutor hashExecutor) {
+            PasswordHashExecutor hashExecutor,
+            BooleanSupplier hasRoleMappings) {
+        this.hasRoleMappings = hasRoleMappings;
         this.features = features;
         this.machine = machine;
         this.meta = meta;
@@ -93,6 +98,7 @@ public final class AccessService implements AccessControl {
         this.commands = shared.commands;
         this.hashExecutor = shared.hashExecutor;
         this.verifier = shared.verifier;
+        this.hasRoleMappings = shared.hasRoleMappings;
         this.condition = condition;
         this.allowsWeakPasswords = allowsWeakPasswords;
     }
@@ -100,8 +106,21 @@ public final class AccessService implements AccessControl {
     /// @param meta the group that runs `machine`
     public static AccessService open(
             Platform platform, RaftGroup meta, AccessMachine machine, FeatureGate features) {
+        return open(platform, meta, machine, features, () -> false);
+    }
+
+    static AccessService open(
+            Platform platform,
+            RaftGroup meta,
+            AccessMachine machine,
+            FeatureGate features,
+            BooleanSupplier hasRoleMappings) {
         return new AccessService(
-                machine, meta, features, new PasswordHashExecutor(platform.threads()));
+                machine,
+                meta,
+                features,
+                new PasswordHashExecutor(platform.threads()),
+                hasRoleMappings);
     }
 
     @Override
@@ -491,7 +510,14 @@ public final class AccessService implements AccessControl {
 
     @Override
     public void removeUser(String name, Consumer<Result<Long>> done) {
-        if (validateRabbitName(name, done)) {
+        if (hasRoleMappings.getAsBoolean()
+                && machine.view().users().keySet().equals(Set.of(name))) {
+            done.accept(
+                    new Result.Rejected<>(
+                            AccessConflict.LAST_ADMIN,
+                            name
+                                    + " is the last local admin and cannot be removed while role mappings exist, because nobody would need to log in"));
+        } else if (validateRabbitName(name, done)) {
             propose(new AccessCommand.RemoveUser(name), done);
         }
     }

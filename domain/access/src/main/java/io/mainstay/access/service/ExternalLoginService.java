@@ -13,8 +13,10 @@ import io.mainstay.access.view.StoredLogin;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +35,12 @@ final class ExternalLoginService implements ExternalLogins {
     /// A JWT's header is a JSON object.
     private static final String JWT_START = "eyJ";
 
+    /// Open connections recheck their user this often, which keeps an LDAP user stored.
+    private static final long USE_INTERVAL_MS = Duration.ofHours(1).toMillis();
+
+    /// Clients send these in place of no name.
+    private static final Set<String> PLACEHOLDER_NAMES = Set.of(AccessLimits.GUEST, "default");
+
     private record Confirmation(ProviderResult.Confirmed user, long validUntilMs) {}
 
     private final LoginStore store;
@@ -44,6 +52,9 @@ final class ExternalLoginService implements ExternalLogins {
     private final ConcurrentSkipListSet<Long> expirySteps = new ConcurrentSkipListSet<>();
 
     private final AtomicLong expiries = new AtomicLong();
+
+    /// Confined to the thread of [#tick].
+    private long useInterval;
 
     ExternalLoginService(LoginStore store, SessionService sessions) {
         this.store = store;
@@ -74,10 +85,13 @@ final class ExternalLoginService implements ExternalLogins {
         listeners.forEach(Runnable::run);
     }
 
-    /// Raises the revision if a token has expired. Call it periodically.
+    /// Raises the revision if a token has expired, and every [#USE_INTERVAL_MS]. Call it periodically.
     void tick() {
         SortedSet<Long> passed = expirySteps.headSet(store.nowMs() / EXPIRY_STEP_MS);
-        if (!passed.isEmpty()) {
+        long interval = store.nowMs() / USE_INTERVAL_MS;
+        if (!passed.isEmpty()
+                || (interval != useInterval && store.providers().directory() != null)) {
+            useInterval = interval;
             passed.clear();
             expiries.incrementAndGet();
             notifyListeners();
@@ -105,10 +119,9 @@ final class ExternalLoginService implements ExternalLogins {
                 && secret.indexOf('.') != secret.lastIndexOf('.');
     }
 
-    /// Clients send `guest` in place of no credentials.
     @Override
     public boolean isExternal(String name, String password) {
-        return (store.providers().directory() != null && !name.equals(AccessLimits.GUEST)
+        return (store.providers().directory() != null && !PLACEHOLDER_NAMES.contains(name)
                         || isToken(password))
                 && !store.users().users().containsKey(name);
     }
@@ -222,7 +235,9 @@ final class ExternalLoginService implements ExternalLogins {
             done.accept(verdict);
             return;
         }
-        StoredLogin login = store.confirmed(user.user(), user, Long.MAX_VALUE);
+        StoredLogin login =
+                store.confirmed(
+                        user.user(), user, store.nowMs() + LoginStore.DIRECTORY_USER_LIFETIME_MS);
         Runnable grant =
                 () -> {
                     remember(name, password, user);
@@ -230,7 +245,7 @@ final class ExternalLoginService implements ExternalLogins {
                             store.principalOf(store.view().logins().get(login.id()))
                                             instanceof Principal principal
                                     ? new VerificationResult.Granted(principal)
-                                    : new VerificationResult.Denied());
+                                    : SessionService.unconfirmed());
                 };
         if (store.view().logins().get(login.id()) instanceof StoredLogin stored
                 && stored.subjects().equals(login.subjects())

@@ -32,13 +32,19 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.Secrets;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +54,12 @@ import java.util.stream.Stream;
 public final class LoginStore {
     private static final long MAX_PENDING_BYTES = 16L << 20;
     private static final int NEW_ITEM_BYTES = 4_000;
+
+    /// An LDAP user is removed after this time without a request or a connection, or after half of it.
+    static final long DIRECTORY_USER_LIFETIME_MS = Duration.ofDays(1).toMillis();
+
+    /// Outlasts an election.
+    private static final long MAX_LEADERLESS_MS = 10_000;
 
     /// A user with several mapped groups gets the first of their roles.
     private static final List<Role> PRECEDENCE =
@@ -66,6 +78,8 @@ public final class LoginStore {
     private final Clock clock;
     private final CommandWriter<Result<Long>> commands;
     private volatile IdentityProviders providers = IdentityProviders.NONE;
+    private final Set<String> extending = ConcurrentHashMap.newKeySet();
+    private volatile long leaderSeenMs;
 
     public LoginStore(
             LoginMachine machine,
@@ -78,6 +92,7 @@ public final class LoginStore {
         this.meta = meta;
         this.features = features;
         this.clock = clock;
+        this.leaderSeenMs = clock.wallMs();
         this.commands = new CommandWriter<>(meta, MachineId.LOGINS, MAX_PENDING_BYTES);
     }
 
@@ -86,14 +101,40 @@ public final class LoginStore {
     /// @param clusterId see [LoginSessions#scope]
     public void serve(NodeServices services, ServiceRuntime runtime, Supplier<String> clusterId) {
         ReadBarrier barrier = runtime.readBarrier(ReadBarrier.WithoutQuorum.SERVE_STALE, meta);
-        SessionService sessions = new SessionService(this, barrier, clusterId);
+        SessionService sessions = new SessionService(this, barrier, clusterId, Secrets::text);
         ExternalLoginService external = new ExternalLoginService(this, sessions);
         machine.onChange(external::notifyListeners);
         runtime.every(Duration.ofSeconds(1), external::tick);
+        runtime.every(Duration.ofSeconds(1), this::checkLeader);
         runtime.every(ServiceRuntime.TICK, new LoginRechecker(this)::tick);
         services.register(RoleMappings.class, new RoleMappingService(this));
         services.register(LoginSessions.class, sessions);
         services.register(ExternalLogins.class, external);
+    }
+
+    private void checkLeader() {
+        if (meta.status().leader() >= 0) {
+            leaderSeenMs = nowMs();
+        }
+    }
+
+    /// Returns whether this node would not learn of a revocation.
+    boolean isIsolated() {
+        return nowMs() - leaderSeenMs > MAX_LEADERLESS_MS && meta.status().leader() < 0;
+    }
+
+    /// Ends all sessions and forgets the LDAP users. Durable on return.
+    void removeAllLogins() throws IOException, InterruptedException {
+        if (view().logins().isEmpty()) {
+            return;
+        }
+        CompletableFuture<Long> removed = new CompletableFuture<>();
+        write(new LoginCommand.RemoveAllLogins(), result -> result.complete(removed));
+        try {
+            removed.get();
+        } catch (ExecutionException e) {
+            throw new IOException("Cannot end the restored sessions: " + e.getMessage(), e);
+        }
     }
 
     LoginView view() {
@@ -149,16 +190,30 @@ public final class LoginStore {
         return user.createdMs() + "." + user.changedMs();
     }
 
-    /// Returns the user of a login, or `null` if there is no login or it has ended.
+    /// Returns the user of a login, or `null` if there is no login or it has ended. Counts as a use of an LDAP user.
     @Nullable Principal principalOf(@Nullable StoredLogin login) {
         if (login == null || nowMs() >= login.expiresAtMs()) {
             return null;
         }
         if (login.isExternal()) {
+            if (nowMs() >= login.recheckAtMs() && isIsolated()) {
+                return null;
+            }
+            extendIfDue(login);
             return resolve(login.user(), login.subjects(), login, ExternalIdentity.NO_EXPIRY);
         }
         UserRecord user = users().users().get(login.user());
         return user != null && stampOf(user).equals(login.userStamp()) ? user.principal() : null;
+    }
+
+    private void extendIfDue(StoredLogin login) {
+        if (!login.isSession()
+                && login.endsAtMs() - nowMs() < DIRECTORY_USER_LIFETIME_MS / 2
+                && extending.add(login.id())) {
+            write(
+                    new LoginCommand.ExtendLogin(login.id(), nowMs() + DIRECTORY_USER_LIFETIME_MS),
+                    _ -> extending.remove(login.id()));
+        }
     }
 
     /// Returns the user of a provider's token, or `null` if it has expired or has no mapped group.
@@ -235,18 +290,19 @@ public final class LoginStore {
     }
 
     void write(LoginCommand command, Consumer<Result<Long>> done) {
-        boolean isRemoval =
-                command instanceof LoginCommand.RemoveLogin
-                        || command instanceof LoginCommand.RemoveMapping;
-        if (!isRemoval
-                && !(command instanceof LoginCommand.RenewLogin)
+        // Only new items wait for room. Otherwise a full disk would keep revocations from taking
+        // effect.
+        boolean isNew =
+                command instanceof LoginCommand.PutLogin
+                        || command instanceof LoginCommand.PutMapping;
+        if (isNew
                 && meta.memory().store(StoreKind.ACCESS).excessWith(NEW_ITEM_BYTES)
                         instanceof String excess) {
             done.accept(new Result.Rejected<>(Result.Kind.LIMIT, excess));
             return;
         }
         commands.write(
-                EncodedCommand.of(LoginCommand.CODEC, command, isRemoval),
+                EncodedCommand.of(LoginCommand.CODEC, command, !isNew),
                 result -> done.accept(Result.flatten(result)));
     }
 }

@@ -10,12 +10,12 @@ import io.mainstay.access.view.StoredLogin;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.ReadBarrier;
-import io.mainstay.platform.Secrets;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -30,12 +30,19 @@ final class SessionService implements LoginSessions {
     private final LoginStore store;
     private final ReadBarrier barrier;
     private final Supplier<String> scope;
+    private final IntFunction<String> secrets;
 
     /// The sessions that the cluster could not store, oldest first. Guarded by itself.
     private final LinkedHashMap<String, StoredLogin> unstored = new LinkedHashMap<>();
 
     /// @param barrier for `meta`
-    SessionService(LoginStore store, ReadBarrier barrier, Supplier<String> scope) {
+    /// @param secrets returns that many random bytes, as URL-safe Base64
+    SessionService(
+            LoginStore store,
+            ReadBarrier barrier,
+            Supplier<String> scope,
+            IntFunction<String> secrets) {
+        this.secrets = secrets;
         this.store = store;
         this.barrier = barrier;
         this.scope = scope;
@@ -150,8 +157,8 @@ final class SessionService implements LoginSessions {
                 result -> done.accept(result.flatMap(_ -> opened(token, login))));
     }
 
-    private static String newToken() {
-        return PREFIX + Secrets.text(TOKEN_BYTES);
+    private String newToken() {
+        return PREFIX + secrets.apply(TOKEN_BYTES);
     }
 
     private long endOfNewSession() {
@@ -179,9 +186,15 @@ final class SessionService implements LoginSessions {
         if (login == null) {
             return new VerificationResult.NotCached();
         }
-        return store.principalOf(login) instanceof Principal user
-                ? new VerificationResult.Granted(user)
-                : denied();
+        if (store.principalOf(login) instanceof Principal user) {
+            return new VerificationResult.Granted(user);
+        }
+        return store.isIsolated() ? unconfirmed() : denied();
+    }
+
+    static VerificationResult unconfirmed() {
+        return new VerificationResult.Unavailable(
+                "This node reaches no majority, so it cannot confirm the login");
     }
 
     static VerificationResult denied() {
@@ -191,9 +204,16 @@ final class SessionService implements LoginSessions {
     @Override
     public void check(String token, Consumer<VerificationResult> done) {
         barrier.await(
-                _ -> {
+                freshness -> {
                     VerificationResult result = checkFast(token);
-                    done.accept(result instanceof VerificationResult.NotCached ? denied() : result);
+                    if (result instanceof VerificationResult.NotCached) {
+                        done.accept(
+                                freshness == ReadBarrier.Freshness.CURRENT
+                                        ? denied()
+                                        : unconfirmed());
+                    } else {
+                        done.accept(result);
+                    }
                 });
     }
 
@@ -204,20 +224,24 @@ final class SessionService implements LoginSessions {
         synchronized (unstored) {
             wasUnstored = unstored.remove(id) != null;
         }
-        Runnable removeStored =
-                () -> {
-                    if (store.view().logins().get(id) == null) {
-                        done.accept(Result.DONE);
-                    } else {
+        if (!isToken(token)) {
+            done.accept(Result.DONE);
+            return;
+        }
+        barrier.await(
+                freshness -> {
+                    if (store.view().logins().get(id) != null) {
                         store.write(
                                 new LoginCommand.RemoveLogin(id),
                                 result -> done.accept(result.flatMap(_ -> Result.DONE)));
+                    } else if (wasUnstored || freshness == ReadBarrier.Freshness.CURRENT) {
+                        done.accept(Result.DONE);
+                    } else {
+                        done.accept(
+                                new Result.Rejected<>(
+                                        Result.Kind.UNAVAILABLE,
+                                        "This node reaches no majority, so it cannot end the session"));
                     }
-                };
-        if (wasUnstored || !isToken(token)) {
-            removeStored.run();
-        } else {
-            barrier.await(_ -> removeStored.run());
-        }
+                });
     }
 }

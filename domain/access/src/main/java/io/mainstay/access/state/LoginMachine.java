@@ -68,19 +68,41 @@ public final class LoginMachine extends SmallMachine<LoginCommand, Result<Long>>
                                     : setMapping(offset, subject, null);
                     case LoginCommand.PutLogin(StoredLogin login) ->
                             putLogin(offset, dated(login, timeMs));
-                    case LoginCommand.RenewLogin(StoredLogin login) ->
-                            logins.get(login.id()) == null
-                                    ? notFound("login")
-                                    : setLogin(offset, login.id(), dated(login, timeMs));
+                    case LoginCommand.ReplaceLogin replace -> replaceLogin(offset, timeMs, replace);
                     case LoginCommand.RemoveLogin(String id) -> setLogin(offset, id, null);
+                    case LoginCommand.ExtendLogin(String id, long endsAtMs) ->
+                            logins.get(id) instanceof StoredLogin old
+                                    ? setLogin(
+                                            offset,
+                                            id,
+                                            old.withLifetime(
+                                                    old.createdMs(),
+                                                    Math.max(old.endsAtMs(), endsAtMs)))
+                                    : notFound("login");
+                    case LoginCommand.RemoveAllLogins _ -> {
+                        logins.keys().forEach(id -> setLogin(offset, id, null));
+                        yield new Result.Applied<>(offset);
+                    }
                 });
+    }
+
+    private Result<Long> replaceLogin(long offset, long timeMs, LoginCommand.ReplaceLogin replace) {
+        StoredLogin old = logins.get(replace.id());
+        if (old == null || old.recheckAtMs() != replace.recheckAtMs()) {
+            return new Result.Rejected<>(Result.Kind.CONFLICT, "the login has changed");
+        }
+        return setLogin(
+                offset,
+                old.id(),
+                replace.next() instanceof StoredLogin next ? dated(next, timeMs) : null);
     }
 
     /// A login that has expired is not continued, so its connections and tokens stay invalid.
     private StoredLogin dated(StoredLogin login, long timeMs) {
         StoredLogin old = logins.get(login.id());
-        return login.withCreatedMs(
-                old != null && timeMs < old.expiresAtMs() ? old.createdMs() : timeMs);
+        return old != null && timeMs < old.expiresAtMs()
+                ? login.withLifetime(old.createdMs(), Math.max(old.endsAtMs(), login.endsAtMs()))
+                : login.withLifetime(timeMs, login.endsAtMs());
     }
 
     private static Result<Long> notFound(String description) {

@@ -30,9 +30,22 @@ public record StoredLogin(
         subjects = List.copyOf(subjects);
     }
 
-    public StoredLogin withCreatedMs(long timeMs) {
+    public StoredLogin withRecheckAtMs(long timeMs) {
         return new StoredLogin(
-                id, user, userStamp, subjects, renewal, recheckAtMs, expiresAtMs, endsAtMs, timeMs);
+                id, user, userStamp, subjects, renewal, timeMs, expiresAtMs, endsAtMs, createdMs);
+    }
+
+    public StoredLogin withLifetime(long newCreatedMs, long newEndsAtMs) {
+        return new StoredLogin(
+                id,
+                user,
+                userStamp,
+                subjects,
+                renewal,
+                recheckAtMs,
+                expiresAtMs,
+                newEndsAtMs,
+                newCreatedMs);
     }
 
     public boolean isExternal() {

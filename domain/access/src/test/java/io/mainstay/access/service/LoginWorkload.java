@@ -59,6 +59,7 @@ final class LoginWorkload implements SimWorkload {
     private final Set<String> signingOut = new HashSet<>();
     private final Set<String> signedOut = new HashSet<>();
     private int step;
+    private int tokens;
 
     /// Set when the faults end, so that some sessions follow them.
     private int targetSessions = Integer.MAX_VALUE;
@@ -106,7 +107,7 @@ final class LoginWorkload implements SimWorkload {
                                             name, Role.VIEWER, List.of("a"), "", List.of()));
                     case 2 -> new LoginCommand.RemoveMapping(name);
                     case 3 -> new LoginCommand.PutLogin(login);
-                    case 4 -> new LoginCommand.RenewLogin(login);
+                    case 4 -> new LoginCommand.ReplaceLogin(login.id(), 0, login);
                     default -> new LoginCommand.RemoveLogin(login.id());
                 };
         return new Command(MachineId.LOGINS, FormatLevel.V0_5, LoginCommand.CODEC.encode(command));
@@ -154,12 +155,22 @@ final class LoginWorkload implements SimWorkload {
                             clock);
             ReadBarrier barrier =
                     new ReadBarrier(ReadBarrier.WithoutQuorum.SERVE_STALE, () -> meta, clock);
-            sessionService = new SessionService(store, barrier, () -> "test");
+            sessionService =
+                    new SessionService(
+                            store, barrier, () -> "test", _ -> "%043d".formatted(++tokens));
             external = new ExternalLoginService(store, sessionService);
             external.useProviders(new IdentityProviders(this, null, 1_000, 3_600_000));
             host.every(100 * MS, barrier::tick);
             if (rechecks) {
-                host.every(100 * MS, new LoginRechecker(store)::tick);
+                LoginRechecker rechecker = new LoginRechecker(store);
+                // The replicas are compared only once the writes have ended.
+                host.every(
+                        100 * MS,
+                        () -> {
+                            if (!isSettled()) {
+                                rechecker.tick();
+                            }
+                        });
             }
             host.every((150 + host.node()) * MS, this::act);
         }

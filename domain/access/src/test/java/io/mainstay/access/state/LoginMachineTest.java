@@ -20,6 +20,10 @@ class LoginMachineTest {
         return result;
     }
 
+    private Result<Long> renew(StoredLogin login) {
+        return apply(new LoginCommand.ReplaceLogin(login.id(), 0, login));
+    }
+
     private static StoredLogin session(String id, String user, long endsAtMs, String... groups) {
         return new StoredLogin(id, user, "", List.of(groups), "token", 0, endsAtMs, endsAtMs, 0);
     }
@@ -29,19 +33,42 @@ class LoginMachineTest {
         apply(new LoginCommand.PutLogin(session("a", "oidc:ann", 1)));
         apply(new LoginCommand.RemoveLogin("a"));
 
-        assertThat(apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 2))).isApplied())
-                .isFalse();
+        assertThat(renew(session("a", "oidc:ann", 2)).isApplied()).isFalse();
         assertThat(machine.view().logins().isEmpty()).isTrue();
         assertThat(machine.heapBytes()).isZero();
     }
 
     @Test
+    void leaderWithAStaleViewCanNeitherClaimNorRemoveALogin() {
+        StoredLogin stale = session("a", "oidc:ann", 1);
+        apply(new LoginCommand.PutLogin(stale));
+        renew(stale.withRecheckAtMs(5));
+
+        assertThat(renew(stale.withRecheckAtMs(7)).isApplied()).isFalse();
+        assertThat(apply(new LoginCommand.ReplaceLogin("a", 0, null)).isApplied()).isFalse();
+        assertThat(machine.view().logins().values())
+                .extracting(StoredLogin::recheckAtMs)
+                .containsExactly(5L);
+    }
+
+    @Test
+    void renewalKeepsAConcurrentExtension() {
+        apply(new LoginCommand.PutLogin(session("ldap:ann", "ldap:ann", 1)));
+        apply(new LoginCommand.ExtendLogin("ldap:ann", 9));
+        renew(session("ldap:ann", "ldap:ann", 1));
+
+        assertThat(machine.view().logins().values())
+                .extracting(StoredLogin::endsAtMs)
+                .containsExactly(9L);
+    }
+
+    @Test
     void onlyAChangeOfAccessRaisesTheRevision() {
         apply(new LoginCommand.PutLogin(session("a", "oidc:ann", 1, "oidc:ops")));
-        apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 2, "oidc:ops")));
+        renew(session("a", "oidc:ann", 2, "oidc:ops"));
         assertThat(machine.view().revision()).isZero();
 
-        apply(new LoginCommand.RenewLogin(session("a", "oidc:ann", 3, "oidc:dev")));
+        renew(session("a", "oidc:ann", 3, "oidc:dev"));
         assertThat(machine.view().revision()).isEqualTo(offset);
     }
 

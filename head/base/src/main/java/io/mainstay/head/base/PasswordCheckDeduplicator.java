@@ -26,12 +26,10 @@ final class PasswordCheckDeduplicator {
     /// @param revision the [Authenticator#revision] before the check; any change may alter its result
     record Key(long fingerprint, long revision) {}
 
-    private record Denial(AuthResult result, long sinceNanos) {}
-
     private final Clock clock;
 
     // Guarded by this object.
-    private final LinkedHashMap<Key, Denial> denials = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, Long> wrongSinceNanos = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Key, List<Consumer<AuthResult>>> pending = new HashMap<>();
     private int waiting;
 
@@ -44,9 +42,9 @@ final class PasswordCheckDeduplicator {
         List<Consumer<AuthResult>> callbacks = new ArrayList<>();
         AuthResult immediate = null;
         synchronized (this) {
-            Denial denial = denials.get(key);
-            if (denial != null && clock.nanoTime() - denial.sinceNanos() < MAX_AGE_NANOS) {
-                immediate = denial.result();
+            Long sinceNanos = wrongSinceNanos.get(key);
+            if (sinceNanos != null && clock.nanoTime() - sinceNanos < MAX_AGE_NANOS) {
+                immediate = new AuthResult.Denied();
             } else {
                 List<Consumer<AuthResult>> earlier = pending.putIfAbsent(key, callbacks);
                 if (earlier != null && waiting < MAX_WAITING) {
@@ -74,10 +72,11 @@ final class PasswordCheckDeduplicator {
             Key key, AuthResult result, List<Consumer<AuthResult>> callbacks) {
         pending.remove(key);
         waiting -= callbacks.size();
-        if (result instanceof AuthResult.Denied) {
-            denials.put(key, new Denial(result, clock.nanoTime()));
-            if (denials.size() > MAX_WRONG_PASSWORDS) {
-                denials.pollFirstEntry();
+        // A denial with a reason is not about the password, and may end at any time.
+        if (result instanceof AuthResult.Denied(String reason) && reason.isEmpty()) {
+            wrongSinceNanos.put(key, clock.nanoTime());
+            if (wrongSinceNanos.size() > MAX_WRONG_PASSWORDS) {
+                wrongSinceNanos.pollFirstEntry();
             }
         }
     }

@@ -36,7 +36,7 @@ final class EtcdHead implements Head {
     /// A request that exceeds its limit by less than this gets etcd's own error instead of gRPC's.
     private static final int REQUEST_SLACK_BYTES = 512 << 10;
 
-    private static final int HEADER_BYTES = 16 << 10;
+    private static final int HEADER_BYTES = 32 << 10;
     private static final int CALLS_PER_CONNECTION = 10_000;
 
     private final GrpcServer grpc;

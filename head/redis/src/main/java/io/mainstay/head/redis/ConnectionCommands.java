@@ -86,6 +86,8 @@ final class ConnectionCommands {
                                             "this connection has used another namespace: send RESET before AUTH");
                                 }
                                 case AuthResult.Denied _ -> RedisLogin.WRONG_PASSWORD;
+                                case AuthResult.Unavailable(String reason) when !reason.isEmpty() ->
+                                        new Reply.Failure("TRYAGAIN " + reason);
                                 case AuthResult.Unavailable _, AuthResult.NeedsFullCheck _ ->
                                         new Reply.Failure("TRYAGAIN too many logins are pending");
                             });

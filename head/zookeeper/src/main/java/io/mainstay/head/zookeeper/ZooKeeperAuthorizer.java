@@ -35,6 +35,9 @@ final class ZooKeeperAuthorizer {
     /// Finds the implicit user; `null` once it has, so that losing access is final.
     private @Nullable ClientLogin implicitLogin;
 
+    /// Outlasts `implicitLogin`, to report a client whose access has ended.
+    private @Nullable ClientLogin client;
+
     /// Cached, so that a request allocates nothing.
     private Resource znodes = Resource.inDefault(ResourceType.ZNODE, "");
 
@@ -51,6 +54,7 @@ final class ZooKeeperAuthorizer {
     /// Call before the first request.
     void setImplicitLogin(ClientLogin login) {
         implicitLogin = login;
+        client = login;
     }
 
     private @Nullable Principal implicitUser() {
@@ -113,8 +117,8 @@ final class ZooKeeperAuthorizer {
             return true;
         }
         Principal principal = principal();
-        if (principal == null && implicitLogin != null) {
-            implicitLogin.onRejected(hasUser);
+        if (principal == null && client != null) {
+            client.onRejected(hasUser);
         }
         return principal != null
                 && Authorizer.authorize(principal, action, znodesOf(principal)).isAllowed();
