@@ -82,6 +82,7 @@ class CompanyLoginClusterTest {
                 .isEqualTo(201);
         asRoot("role-mapping create oidc:ops --role admin");
         asRoot("role-mapping create oidc:ops-viewers --role viewer");
+        asRoot("role-mapping create oidc:ops-monitors --role monitor");
         asRoot("role-mapping create ldap:ops --role viewer");
         asRoot("role-mapping update ldap:ops --role operator");
         startBalancer();
@@ -237,11 +238,11 @@ class CompanyLoginClusterTest {
         } finally {
             leader.process().resume();
         }
-        oidc.putUser("paula", "ops");
+        oidc.putUser("paula", "ops-monitors");
         Conditions.await(
                 "a later refresh",
                 DEADLINE,
-                () -> get(leader, "/session", session).body().contains("ADMIN"));
+                () -> get(leader, "/session", session).body().contains("MONITOR"));
     }
 
     private static @Nullable Integer metaLeader() throws Exception {
