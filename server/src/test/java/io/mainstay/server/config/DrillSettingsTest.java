@@ -34,7 +34,10 @@ class DrillSettingsTest {
                                         ".*[.-](ports?|urls?|uri|peers|endpoint|host|servers|listeners|folder)"))
                 .filteredOn(key -> !key.startsWith("archive."))
                 .containsExactlyInAnyOrder(
-                        "http.public-url", "kafka.oauth-jwks-url", "object-store.endpoint");
+                        "http.public-url",
+                        "kafka.oauth-jwks-url",
+                        "ldap.urls",
+                        "object-store.endpoint");
     }
 
     @Test
