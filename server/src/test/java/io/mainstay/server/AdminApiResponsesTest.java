@@ -109,6 +109,7 @@ class AdminApiResponsesTest {
         String instance = "{'host':'127.0.0.1','port':1}";
         change("PUT", "/users/" + name, "{'role':'VIEWER'}");
         change("PUT", "/access-keys/" + name, "{'user':'a1'}");
+        change("PUT", "/role-mappings/ldap:" + name, "{'role':'VIEWER'}");
         change("PUT", "/namespaces/" + name, "{}");
         change("PUT", "/registry/instances/a1/" + name, instance);
         change("PUT", "/registry/instances/" + name + "/a1", instance);

@@ -87,18 +87,20 @@ record SingleSignOnCalls(
                 PATH + path,
                 AdminPermission.OPEN,
                 ResponseType.of(responseType),
-                request -> {
-                    if (provider instanceof SingleSignOn present) {
-                        request.readBody(
-                                BODY_BYTES, bodyType, body -> step.run(request, present, body));
-                    } else {
-                        request.respondError(
-                                404,
-                                "no-single-sign-on",
-                                "single sign-on is off: this node has no oidc.issuer and oidc.client-id",
-                                "");
-                    }
-                });
+                request ->
+                        request.readBody(BODY_BYTES, bodyType, body -> run(step, request, body)));
+    }
+
+    private <B> void run(Step<B> step, AdminRequest request, B body) throws BadRequestException {
+        if (provider instanceof SingleSignOn present) {
+            step.run(request, present, body);
+        } else {
+            request.respondError(
+                    404,
+                    "no-single-sign-on",
+                    "single sign-on is off: this node has no oidc.issuer and oidc.client-id",
+                    "");
+        }
     }
 
     private void authorize(AdminRequest request, SingleSignOn flows, AuthorizationBody body)

@@ -24,7 +24,6 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +100,7 @@ public final class GuardedDownloader implements JwksCache.Downloader {
                         .setProxyOptions(proxyFor(url));
         if (caFile != null) {
             options.setTrustOptions(
-                    new PemTrustOptions().addCertValue(Buffer.buffer(Files.readAllBytes(caFile))));
+                    new PemTrustOptions().addCertPath(caFile.toAbsolutePath().toString()));
         }
         HttpClientAgent client = vertx.createHttpClient(options);
         try {
