@@ -26,7 +26,7 @@ export function SignIn() {
       setProblem(
         !(failure instanceof ApiError)
           ? t("The node is not responding.")
-          : failure.message === "user or password is wrong"
+          : failure.code === "credentials"
             ? t("Incorrect user name or password.")
             : failure.message,
       );

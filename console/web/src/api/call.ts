@@ -25,6 +25,7 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly code = "",
   ) {
     super(message);
   }
@@ -82,7 +83,7 @@ async function send(method: string, path: string, timeoutMs: number, body?: unkn
   if (!response.ok) {
     const value = await jsonOf(response);
     const allowed = value.allowed ? " " + t("Allowed: {allowed}.", { allowed: fromNode(value.allowed) }) : "";
-    throw new ApiError(response.status, value.message ? fromNode(asSentence(value.message)) + allowed : t("The node returned HTTP {status}.", { status: response.status }));
+    throw new ApiError(response.status, value.message ? fromNode(asSentence(value.message)) + allowed : t("The node returned HTTP {status}.", { status: response.status }), value.code);
   }
   return response;
 }

@@ -13,7 +13,7 @@ public interface SingleSignOn {
 
     enum Failure implements Result.Reason {
         /// The provider or this node has refused the login.
-        REJECTED(Result.Kind.INVALID, "credentials"),
+        REJECTED(Result.Kind.INVALID, "login-refused"),
         /// The user has not confirmed the device's code yet.
         PENDING(Result.Kind.CONFLICT, "authorization-pending"),
         /// Like [#PENDING], and the device must poll less often.

@@ -106,8 +106,7 @@ final class ConsoleSessionCalls {
         switch (result) {
             case AuthResult.Granted(Principal user) ->
                     openSession(request, user, done -> sessions.open(user, done));
-            case AuthResult.Denied denied ->
-                    reject(request, "sign-in as " + name, denied.reasonOr(WRONG_CREDENTIALS));
+            case AuthResult.Denied(String reason) -> reject(request, "sign-in as " + name, reason);
             case AuthResult.Unavailable(String reason) when !reason.isEmpty() ->
                     request.respondError(503, SingleSignOn.Failure.UNREACHABLE.code(), reason, "");
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
@@ -119,12 +118,17 @@ final class ConsoleSessionCalls {
         }
     }
 
+    /// @param reason empty if the password is wrong
     static void reject(AdminRequest request, String action, String reason) {
         AuditLog.logLimited(
                 Principal.ANONYMOUS.name(),
                 action + " from " + request.http().remoteAddress(),
                 "rejected");
-        request.respondError(401, "credentials", reason, "");
+        if (reason.isEmpty()) {
+            request.respondError(401, "credentials", WRONG_CREDENTIALS, "");
+        } else {
+            request.respondError(401, SingleSignOn.Failure.REJECTED.code(), reason, "");
+        }
     }
 
     /// Signs a browser in, if the user may use the console.
