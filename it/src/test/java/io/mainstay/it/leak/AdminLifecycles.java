@@ -32,6 +32,8 @@ final class AdminLifecycles {
         user.http("http", "GET /api/v1/overview", "");
         tenant.admin("PUT messaging/quotas", "{'user':'%s'}".formatted(name));
         tenant.admin("DELETE users/" + name, "");
+        tenant.admin("PUT role-mappings/ldap:" + name, "{'role':'VIEWER'}");
+        tenant.admin("DELETE role-mappings/ldap:" + name, "");
     }
 
     /// Deletes a virtual host with all its contents.

@@ -9,6 +9,7 @@ enum ResourceKind {
             "users/{user}",
             "users/{user}/tokens/{label}",
             "access-keys/{id}",
+            "role-mappings/{subject}",
             "messaging/permissions/{user}",
             "messaging/user-limits/{user}/{limit}"),
     VHOST(
