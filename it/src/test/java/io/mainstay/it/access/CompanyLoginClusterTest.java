@@ -13,6 +13,7 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.HeadlessBrowser;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
@@ -368,6 +369,10 @@ class CompanyLoginClusterTest {
             for (Future<Integer> status : stuck) {
                 assertThat(status.get()).isEqualTo(503);
             }
+            try (var redis = new RawRedisSocket(node.port("redis"))) {
+                assertThat(redis.call("AUTH fred password"))
+                        .startsWith("-TRYAGAIN The LDAP directory is unavailable");
+            }
             awaitProblem(true, "The LDAP directory");
             assertThat(connection.isOpen()).isTrue();
             Conditions.await("the end of the connection", DEADLINE, () -> !connection.isOpen());
@@ -376,6 +381,33 @@ class CompanyLoginClusterTest {
         }
         awaitProblem(false, "The LDAP directory");
         assertThat(get(node, "/session", basic("dora", Slapd.PASSWORD)).status()).isEqualTo(200);
+    }
+
+    @Test
+    void nodeWithoutAMajorityNeitherConfirmsNorDeniesASession() throws Exception {
+        oidc.putUser("ida", "ops", "no-rotation");
+        NodeProcess alone = cluster.node(1);
+        List<NodeProcess> others = List.of(cluster.node(2), cluster.node(3));
+        String session = oidc.signIn(alone.httpUrl(), "ida");
+        String unknown = "Bearer session." + "a".repeat(43);
+        others.forEach(node -> node.process().pause());
+        try {
+            Conditions.await(
+                    "the end of its trust",
+                    DEADLINE,
+                    () -> get(alone, "/session", session).status() != 200);
+            for (String token : List.of(session, unknown)) {
+                TestHttp.Response response = get(alone, "/session", token);
+                assertThat(response.status()).isEqualTo(503);
+                assertThat(response.body()).contains("reaches no majority");
+            }
+        } finally {
+            others.forEach(node -> node.process().resume());
+        }
+        Conditions.await(
+                "the session", DEADLINE, () -> get(alone, "/session", session).status() == 200);
+        Conditions.await(
+                "a denial", DEADLINE, () -> get(alone, "/session", unknown).status() == 401);
     }
 
     @Test

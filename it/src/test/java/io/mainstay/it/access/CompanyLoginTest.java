@@ -7,6 +7,7 @@ import static io.mainstay.it.access.SecuredNode.ROOT;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,10 +17,15 @@ import com.rabbitmq.client.impl.AMQConnection;
 import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.LongStringHelper;
 
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.nacos.NacosScriptClient;
+import io.mainstay.it.nacos.StockNacosClient;
+import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.Conditions;
@@ -28,8 +34,6 @@ import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestHttp.Response;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AutoClose;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -146,12 +151,7 @@ class CompanyLoginTest {
     void tokenWorksAsThePasswordOnEveryPortUntilItsMappingIsRemoved() throws Exception {
         map("oidc:temps", "{'role':'OPERATOR','namespaces':['shop']}");
         // Makes a token of more than 4 KiB.
-        oidc.putUser(
-                "tim",
-                Stream.concat(
-                                Stream.of("temps"),
-                                IntStream.range(0, 200).mapToObj(i -> "other-group-" + i))
-                        .toArray(String[]::new));
+        oidc.putUser("tim", withGroups("temps", 200));
         String token = oidc.userToken("tim", AUDIENCE, 600);
         assertThat(token).hasSizeGreaterThan(4096);
         try (var clients = new LoggedInClients(node, "any", token);
@@ -201,36 +201,12 @@ class CompanyLoginTest {
                 .isEqualTo("client:billing OPERATOR [shop]");
         assertThat(whoIs("Bearer " + oidc.userToken("visitor", AUDIENCE, 600)))
                 .startsWith("401 User 'oidc:visitor' has no role");
+        oidc.putUser("billing");
+        assertThat(whoIs("Bearer " + oidc.userToken("billing", AUDIENCE, 600)))
+                .startsWith("401 User 'oidc:billing' has no role");
         oidc.putUser("spoofer", "client:billing", "ldap:shop", "everyone");
         assertThat(whoIs("Bearer " + oidc.userToken("spoofer", AUDIENCE, 600)))
                 .contains("has no role");
-    }
-
-    @Test
-    void kafkaClientLogsInWithOAuthBearer() throws Exception {
-        Path file = Files.writeString(directory.resolve("token"), oidc.serviceToken());
-        String property = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
-        System.setProperty(property, file.toUri().toString());
-        try (Admin kafka =
-                Admin.create(
-                        node.kafkaSettings(
-                                "",
-                                "sasl.mechanism",
-                                "OAUTHBEARER",
-                                "sasl.login.callback.handler.class",
-                                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
-                                "sasl.oauthbearer.jwt.validator.class",
-                                "org.apache.kafka.common.security.oauthbearer.ClientJwtValidator",
-                                "sasl.oauthbearer.token.endpoint.url",
-                                file.toUri().toString(),
-                                "sasl.jaas.config",
-                                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;"))) {
-            kafka.createTopics(List.of(new NewTopic("invoices", 1, (short) 1))).all().get();
-        } finally {
-            System.clearProperty(property);
-        }
-        assertThat(node.api(ROOT, "GET /messaging/topics?namespace=shop", "", 200))
-                .contains("invoices");
     }
 
     @Test
@@ -274,6 +250,100 @@ class CompanyLoginTest {
         for (String name : List.of("bo*", "bob)(uid=*", "\\62ob")) {
             assertThat(whoIs(basic(name, Slapd.PASSWORD)))
                     .startsWith("401 A user name cannot contain");
+        }
+    }
+
+    @Test
+    void userWhoJoinsAMappedGroupIsNotHeldBackByItsEarlierRefusal() throws Exception {
+        ldap.addUser("newcomer");
+        assertThat(whoIs(basic("newcomer", Slapd.PASSWORD))).contains("has no role");
+        ldap.addToGroup("newcomer", "shop");
+        assertThat(whoIs(basic("newcomer", Slapd.PASSWORD))).startsWith("ldap:newcomer OPERATOR");
+    }
+
+    @Test
+    void mistypedRedisTokenIsNotSentToTheDirectory() throws Exception {
+        try (var redis = new RawRedisSocket(node.port("redis"))) {
+            assertThat(redis.call("AUTH mistyped")).startsWith("-WRONGPASS");
+        }
+        assertThat(Files.readString(directory.resolve("ldap/slapd.log")))
+                .doesNotContain("uid=default");
+    }
+
+    @Test
+    void etcdTakesATokenNearTheLimit() throws Exception {
+        oidc.putUser("max", withGroups("shop", 640));
+        String token = oidc.userToken("max", AUDIENCE, 600);
+        assertThat(token).hasSizeBetween(15_900, 16_384);
+        ByteSequence key = ByteSequence.from("max", UTF_8);
+        try (Client etcd =
+                Client.builder()
+                        .endpoints(node.url("etcd", ""))
+                        .user(key)
+                        .password(ByteSequence.from(token, UTF_8))
+                        .build()) {
+            etcd.getKVClient().put(key, key).get();
+            assertThat(etcd.getKVClient().get(key).get().getCount()).isEqualTo(1);
+        }
+    }
+
+    private static String[] withGroups(String group, int others) {
+        return Stream.concat(
+                        Stream.of(group),
+                        IntStream.range(0, others).mapToObj(i -> "other-group-" + i))
+                .toArray(String[]::new);
+    }
+
+    @Test
+    @LongTest
+    void stockNacosClientLosesItsGrpcAccessWithItsLdapUser() throws Exception {
+        ldap.addUser("nina", "shop");
+        try (var client =
+                StockNacosClient.config(
+                        NacosClientVersion.V3,
+                        node.nacosAddress(),
+                        "namespace=shop",
+                        "username=nina",
+                        "password=" + Slapd.PASSWORD)) {
+            assertThat(client.publish("app", "G", "a=1")).isTrue();
+            assertThat(client.get("app", "G")).isEqualTo("a=1");
+            ldap.removeUser("nina");
+            Conditions.await(
+                    "the end of the access", DEADLINE, () -> !client.publish("app", "G", "a=2"));
+            assertThatThrownBy(() -> client.get("app", "G")).hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    @LongTest
+    void connectionsOfManyUsersEndWithTheirGroup() throws Exception {
+        map("ldap:crowd", "{'role':'OPERATOR'}");
+        List<RawRedisSocket> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 1_200; i++) {
+                ldap.addUser("member" + i, "crowd");
+                clients.add(new RawRedisSocket(node.port("redis")));
+                assertThat(
+                                clients.getLast()
+                                        .call("AUTH member%d '%s'".formatted(i, Slapd.PASSWORD)))
+                        .isEqualTo("+OK");
+            }
+            ldap.removeGroup("crowd");
+            for (RawRedisSocket client : clients) {
+                Conditions.await(
+                        "the end of a connection",
+                        DEADLINE,
+                        () ->
+                                catchThrowable(
+                                                () ->
+                                                        assertThat(client.call("SET a b"))
+                                                                .isEqualTo("+OK"))
+                                        != null);
+            }
+        } finally {
+            for (RawRedisSocket client : clients) {
+                client.close();
+            }
         }
     }
 

@@ -113,18 +113,26 @@ final class Slapd implements AutoCloseable {
                 "uid: " + name,
                 "userPassword: " + PASSWORD);
         for (String group : groups) {
-            String dn = "cn=" + group + "," + GROUPS;
-            if (manager.getEntry(dn) == null) {
-                manager.add("dn: " + dn, "objectClass: groupOfNames", "member: " + MANAGER);
-            }
-            manager.modify(dn, new Modification(ModificationType.ADD, "member", dnOf(name)));
+            addToGroup(name, group);
         }
+    }
+
+    void addToGroup(String name, String group) throws Exception {
+        String dn = "cn=" + group + "," + GROUPS;
+        if (manager.getEntry(dn) == null) {
+            manager.add("dn: " + dn, "objectClass: groupOfNames", "member: " + MANAGER);
+        }
+        manager.modify(dn, new Modification(ModificationType.ADD, "member", dnOf(name)));
     }
 
     void removeFromGroup(String name, String group) throws Exception {
         manager.modify(
                 "cn=" + group + "," + GROUPS,
                 new Modification(ModificationType.DELETE, "member", dnOf(name)));
+    }
+
+    void removeGroup(String group) throws Exception {
+        manager.delete("cn=" + group + "," + GROUPS);
     }
 
     void removeUser(String name) throws Exception {

@@ -17,6 +17,9 @@ record ClaimReader(String userClaim, String groupsClaim) {
     /// The claims in which providers name the client of an access token.
     private static final List<String> CLIENT_CLAIMS = List.of("client_id", "azp", "appid", "cid");
 
+    /// Claims that only a person's sign-in gives (RFC 9068, section 2.2.1). `uid` is Okta's.
+    private static final List<String> SIGN_IN_CLAIMS = List.of("auth_time", "amr", "sid", "uid");
+
     /// Returns whether the claims have both the user and its groups.
     boolean isComplete(Map<String, Object> claims) {
         return find(claims, userClaim) != null && find(claims, groupsClaim) != null;
@@ -54,9 +57,9 @@ record ClaimReader(String userClaim, String groupsClaim) {
     /// those of RFC 9068, Auth0, Entra ID and Keycloak.
     private static boolean isServiceAccount(Map<String, Object> claims, String client) {
         Object subject = claims.get("sub");
-        return subject == null
-                || subject.equals(client)
-                || subject.equals(client + "@clients")
+        boolean namesClient =
+                subject == null || subject.equals(client) || subject.equals(client + "@clients");
+        return (namesClient && SIGN_IN_CLAIMS.stream().noneMatch(claims::containsKey))
                 || "app".equals(claims.get("idtyp"))
                 || (client.equals(claims.get("client_id"))
                         && ("service-account-" + client.toLowerCase(Locale.ROOT))

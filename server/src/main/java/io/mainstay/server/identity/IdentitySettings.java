@@ -8,6 +8,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.jwt.JwksCache;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,6 @@ import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 
 /// The configuration keys of the identity providers.
 public final class IdentitySettings {
@@ -140,19 +140,13 @@ public final class IdentitySettings {
                             86_400_000,
                             "Further time for which sessions and open connections last while their identity provider is unreachable."));
 
-    private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
-
     private IdentitySettings() {}
-
-    static boolean isLoopback(URI url) {
-        return url.getHost() != null && LOOPBACK_HOSTS.contains(url.getHost());
-    }
 
     /// Returns whether secrets may be sent to the URL.
     static boolean isSecure(URI url) {
         return url.getHost() != null
                 && ("https".equals(url.getScheme())
-                        || ("http".equals(url.getScheme()) && isLoopback(url)));
+                        || ("http".equals(url.getScheme()) && JwksCache.isLoopback(url)));
     }
 
     public static List<SettingViolation> check(SettingValues values) {
@@ -217,7 +211,7 @@ public final class IdentitySettings {
                             || Collections.disjoint(
                                     values.list("kafka.oauth-audiences"), values.list(AUDIENCES)),
                     AUDIENCES,
-                    "must not repeat an audience of kafka.oauth-audiences, whose tokens log in as the local user of their name");
+                    "must not repeat an audience of kafka.oauth-audiences, which would then have no effect");
             require(isSet(USER_CLAIM), USER_CLAIM, "is empty");
             require(isSet(GROUPS_CLAIM), GROUPS_CLAIM, "is empty");
         }

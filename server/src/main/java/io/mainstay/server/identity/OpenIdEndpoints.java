@@ -72,7 +72,7 @@ final class OpenIdEndpoints implements JwksCache.Downloader {
                         request.getHeaderMap(),
                         Objects.requireNonNullElse(request.getBody(), ""),
                         url.getHost().equals(discovery.getHost())
-                                || IdentitySettings.isLoopback(discovery));
+                                || JwksCache.isLoopback(discovery));
         if (received.status() >= 500 || received.status() == 429) {
             throw new IOException(url + " responded with status " + received.status());
         }

@@ -8,11 +8,17 @@ import io.mainstay.common.Result;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Makes the blocking [OpenIdClient] available to the node, through [ProviderCalls].
 record OpenIdProvider(OpenIdClient client, OpenIdTokenVerifier tokens, ProviderCalls calls)
         implements IdentityProvider.TokenIssuer, SingleSignOn {
+
+    @Override
+    public boolean isAddressedBy(String issuer, List<String> audiences) {
+        return tokens.isAddressedBy(issuer, audiences);
+    }
 
     @Override
     public @Nullable ProviderResult checkTokenFast(String token) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -46,6 +47,11 @@ final class OpenIdTokenVerifier {
         this.claims = claims;
         this.clock = clock;
         keys.prefetch(keySource);
+    }
+
+    boolean isAddressedBy(String issuer, List<String> audiences) {
+        return accessTokens.issuer().equals(issuer)
+                && !Collections.disjoint(accessTokens.audiences(), audiences);
     }
 
     /// Never blocks. Returns `null` if the token's key is not known.

@@ -44,6 +44,10 @@ class ClaimReaderTest {
                                 "groups",
                                 "{'sub':'7f','azp':'app','preferred_username':'service-account-app'}"))
                 .isEqualTo("oidc:7f []");
+        for (String signIn : List.of("'auth_time':1", "'amr':['pwd']", "'sid':'1'", "'uid':'1'")) {
+            assertThat(read("sub", "groups", "{'sub':'app','client_id':'app'," + signIn + "}"))
+                    .isEqualTo("oidc:app []");
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.mainstay.access.api;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Logs in the users of identity providers. They are never [users][AccessControl#users]: their roles
@@ -14,6 +15,9 @@ public interface ExternalLogins {
     void useProviders(IdentityProviders providers);
 
     boolean hasTokenIssuer();
+
+    /// Returns whether a token with these claims belongs to an external user, even if that user has no role.
+    boolean isExternalToken(String issuer, List<String> audiences);
 
     /// Returns a number that increases when the result of [#refresh] may have changed.
     long revision();

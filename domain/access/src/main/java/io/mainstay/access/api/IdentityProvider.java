@@ -2,6 +2,7 @@ package io.mainstay.access.api;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /// A service that knows users and their groups. Thread-safe. No method blocks, and each callback is
@@ -20,6 +21,9 @@ public interface IdentityProvider {
 
     /// Issues signed tokens.
     interface TokenIssuer extends IdentityProvider {
+        /// Returns whether a token with these claims is addressed to this node.
+        boolean isAddressedBy(String issuer, List<String> audiences);
+
         /// Verifies a token with the known keys. Returns `null` if its key is not among them.
         @Nullable ProviderResult checkTokenFast(String token);
 

@@ -72,6 +72,11 @@ final class ExternalLoginService implements ExternalLogins {
     }
 
     @Override
+    public boolean isExternalToken(String issuer, List<String> audiences) {
+        return hasTokenIssuer() && issuer().isAddressedBy(issuer, audiences);
+    }
+
+    @Override
     public long revision() {
         return store.view().revision() + expiries.get();
     }

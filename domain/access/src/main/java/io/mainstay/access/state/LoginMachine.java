@@ -136,10 +136,7 @@ public final class LoginMachine extends SmallMachine<LoginCommand, Result<Long>>
 
     private Result<Long> putLogin(long offset, StoredLogin login) {
         if (logins.get(login.id()) == null) {
-            List<StoredLogin> sessions =
-                    logins.values().stream()
-                            .filter(other -> other.isSession() && other.user().equals(login.user()))
-                            .toList();
+            List<StoredLogin> sessions = login.isSession() ? sessionsOf(login.user()) : List.of();
             if (sessions.size() >= MAX_SESSIONS_PER_USER) {
                 setLogin(offset, Collections.min(sessions, OLDEST_FIRST).id(), null);
             } else if (logins.size() >= MAX_LOGINS) {
@@ -147,6 +144,12 @@ public final class LoginMachine extends SmallMachine<LoginCommand, Result<Long>>
             }
         }
         return setLogin(offset, login.id(), login);
+    }
+
+    private List<StoredLogin> sessionsOf(String user) {
+        return logins.values().stream()
+                .filter(login -> login.isSession() && login.user().equals(user))
+                .toList();
     }
 
     private Result<Long> setLogin(long offset, String id, @Nullable StoredLogin login) {

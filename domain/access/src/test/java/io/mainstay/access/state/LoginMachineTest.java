@@ -84,4 +84,18 @@ class LoginMachineTest {
                 .contains("other", "s2")
                 .doesNotContain("s1");
     }
+
+    @Test
+    void fullStoreRejectsOnlyNewLogins() {
+        for (int i = 0; i < LoginMachine.MAX_LOGINS; i++) {
+            apply(new LoginCommand.PutLogin(session("ldap:" + i, "ldap:" + i, 1)));
+        }
+        LoginCommand another = new LoginCommand.PutLogin(session("new", "oidc:ann", 1));
+
+        assertThat(apply(another).message()).contains("limit of 20000 sessions and LDAP users");
+        assertThat(apply(new LoginCommand.PutLogin(session("ldap:1", "ldap:1", 2))).isApplied())
+                .isTrue();
+        apply(new LoginCommand.RemoveLogin("ldap:0"));
+        assertThat(apply(another).isApplied()).isTrue();
+    }
 }

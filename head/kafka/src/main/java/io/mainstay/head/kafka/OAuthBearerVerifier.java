@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.ExternalLogins;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import javax.security.sasl.SaslException;
@@ -24,11 +26,13 @@ import javax.security.sasl.SaslException;
 ///
 /// @param keySource see [JwksCache]
 /// @param userClaim the claim that names the user
+/// @param isExternal whether a token with these audiences belongs to a user of the OpenID provider
 record OAuthBearerVerifier(
         JwksCache keys,
         String keySource,
         JwtRequirements requirements,
         String userClaim,
+        Predicate<List<String>> isExternal,
         Clock clock) {
 
     static final String MECHANISM = "OAUTHBEARER";
@@ -121,11 +125,13 @@ record OAuthBearerVerifier(
                 values.text(JWKS_URL).isEmpty() ? "issuer:" + issuer : values.text(JWKS_URL);
         JwksCache keys = context.services().get(JwksCache.class);
         keys.prefetch(keySource);
+        ExternalLogins external = context.services().get(ExternalLogins.class);
         return new OAuthBearerVerifier(
                 keys,
                 keySource,
                 new JwtRequirements(issuer, values.list(AUDIENCES), List.of()),
                 values.text(USER_CLAIM),
+                audiences -> external.isExternalToken(issuer, audiences),
                 context.platform().clock());
     }
 
@@ -183,6 +189,9 @@ record OAuthBearerVerifier(
     }
 
     private Outcome toOutcome(JwtResult.Verified token, String authorizationId) {
+        if (isExternal.test(token.audiences())) {
+            return new Outcome.Rejected("A token with one of oidc.audiences names no local user");
+        }
         String user = token.stringClaim(userClaim);
         if (user == null) {
             return new Outcome.Rejected("The token has no claim '" + userClaim + "'");

@@ -109,6 +109,7 @@ class OAuthBearerSessionTest {
                                         ISSUER + "/keys",
                                         new JwtRequirements(ISSUER, List.of("kafka"), List.of()),
                                         "sub",
+                                        _ -> false,
                                         clock),
                                 false,
                                 clock),

@@ -68,6 +68,10 @@ public final class JwksCache {
                                 .execute(work));
     }
 
+    public static boolean isLoopback(URI url) {
+        return url.getHost() != null && LOOPBACK_HOSTS.contains(url.getHost());
+    }
+
     /// Verifies a token with the keys that are known now. After [JwtResult.UnknownKey], wait for
     /// [#refresh] and verify once more.
     ///
@@ -155,11 +159,10 @@ public final class JwksCache {
             URI configuration = URI.create(issuer + "/.well-known/openid-configuration");
             URI keys = URI.create(JwtVerifier.jwksUri(text(configuration, true)));
             // An issuer on this machine may use any of its names.
-            String host = configuration.getHost();
             return text(
                     keys,
-                    Objects.equals(keys.getHost(), host)
-                            || (host != null && LOOPBACK_HOSTS.contains(host)));
+                    Objects.equals(keys.getHost(), configuration.getHost())
+                            || isLoopback(configuration));
         }
 
         private String text(URI url, boolean configured) throws IOException {

@@ -5,7 +5,9 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.text.ParseException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// The result of verifying a JWT.
 public sealed interface JwtResult {
@@ -16,6 +18,13 @@ public sealed interface JwtResult {
         /// Returns a claim, or `null` if it is missing or not a string.
         public @Nullable String stringClaim(String name) {
             return claim(name) instanceof String value ? value : null;
+        }
+
+        public List<String> audiences() {
+            Object audience = claim("aud");
+            return (audience instanceof List<?> list ? list.stream() : Stream.ofNullable(audience))
+                    .map(String::valueOf)
+                    .toList();
         }
 
         /// Returns the Unix time at which the token expires.
