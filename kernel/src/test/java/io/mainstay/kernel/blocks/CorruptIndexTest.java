@@ -72,7 +72,7 @@ class CorruptIndexTest {
         },
         DELETED {
             @Override
-            void inflict(SimDisk disk, String name, RandomGenerator random) {
+            void inflict(SimDisk disk, String name, RandomGenerator random) throws IOException {
                 disk.delete(name);
             }
         };
@@ -159,7 +159,7 @@ class CorruptIndexTest {
 
     /// Files written by a version without mirrors.
     @Test
-    void legacyFilesGetMirrors() {
+    void legacyFilesGetMirrors() throws IOException {
         disk.delete("index/1/000000000000.copy");
         disk.delete("index/1/000000000001.copy");
         assertEveryBlock(restart());

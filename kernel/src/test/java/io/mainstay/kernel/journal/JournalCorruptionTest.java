@@ -175,7 +175,9 @@ class JournalCorruptionTest {
             assertThat(isReported(fixture, corrupt)).describedAs(name).isTrue();
         }
         SimDisk empty = fixture.disk.copy();
-        names.values().forEach(empty::delete);
+        for (String name : names.values()) {
+            empty.delete(name);
+        }
         assertThatThrownBy(
                         () -> JournalFixture.open(empty, new SplittableRandom(2), new TreeMap<>()))
                 .isInstanceOf(CorruptJournalException.class)

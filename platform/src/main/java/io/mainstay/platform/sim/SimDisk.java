@@ -41,6 +41,7 @@ public final class SimDisk implements Disk {
     private int incarnation;
     private boolean failNextSync;
     private boolean failNextWrite;
+    private boolean failsDeletions;
     private long syncs;
 
     /// @param totalBytes the size of the disk; a write that does not fit fails as on a full file
@@ -149,7 +150,10 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public synchronized void delete(String name) {
+    public synchronized void delete(String name) throws IOException {
+        if (failsDeletions) {
+            throw new IOException(name + ": Operation not permitted");
+        }
         SimInode node = visible.get(name);
         if (node != null) {
             change(new DirectoryChange(node, name, null));
@@ -162,6 +166,10 @@ public final class SimDisk implements Disk {
     }
 
     /// Lets [#link] fail, as on a file system without hard links.
+    public synchronized void setFailsDeletions(boolean fails) {
+        failsDeletions = fails;
+    }
+
     public synchronized void setSupportsLinks(boolean supports) {
         supportsLinks = supports;
     }

@@ -108,7 +108,11 @@ final class SegmentCleaner {
 
     /// Returns why segments cannot be searched or deleted, or null. Any thread.
     @Nullable String checkError() {
-        return store.segments().isEmpty() ? null : checkBackoff.persistentError();
+        return hasFiles() ? checkBackoff.persistentError() : null;
+    }
+
+    private boolean hasFiles() {
+        return !store.segments().isEmpty() || store.hasUnlisted();
     }
 
     /// Starts the check or a repair if one is due, else returns null.
@@ -124,8 +128,7 @@ final class SegmentCleaner {
             // At random, so that one beyond repair does not block the others.
             return repairBackoff.track(repair(pick(corrupt)));
         }
-        boolean isDue =
-                !store.segments().isEmpty() && steps.now() - checkAt >= 0 && checkBackoff.isDue();
+        boolean isDue = hasFiles() && steps.now() - checkAt >= 0 && checkBackoff.isDue();
         return isDue ? checkBackoff.track(steps.onIoThread(this::check)) : null;
     }
 
@@ -138,7 +141,8 @@ final class SegmentCleaner {
         return segment.end() <= source.payloads().snapshotBytes();
     }
 
-    private CompletableFuture<Void> check() {
+    private CompletableFuture<Void> check() throws IOException {
+        store.deleteUnlisted();
         long applyNanosBefore = steps.applyNanos();
         List<SealedSegment> all = store.segments().stream().filter(this::isBelowSnapshot).toList();
         byClass =

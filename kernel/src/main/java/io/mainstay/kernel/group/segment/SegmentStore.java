@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /// The sealed segments of one replica.
 ///
@@ -49,6 +50,10 @@ public final class SegmentStore {
     private volatile boolean hasManifest;
     private volatile boolean closed;
     private long lastNumber;
+
+    /// The segments that have left the manifest, and whose files are not deleted yet.
+    private final Set<SealedSegment> unlisted =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(SealedSegment::number));
 
     private final Set<SealedSegment> beyondRepair = ConcurrentHashMap.newKeySet();
     private final TransferDamage transferDamage = new TransferDamage();
@@ -296,12 +301,24 @@ public final class SegmentStore {
             commit(batch, Set.copyOf(removed), sealedEnd());
         }
         removed.forEach(segment -> node.cache.evict(this, segment));
-        for (SealedSegment segment : removed) {
+        unlisted.addAll(removed);
+        deleteUnlisted();
+    }
+
+    /// Returns whether a deletion is in progress or has failed.
+    public boolean hasUnlisted() {
+        return !unlisted.isEmpty();
+    }
+
+    /// Deletes the files of the segments that have been [replaced][#replace].
+    public void deleteUnlisted() throws IOException {
+        for (SealedSegment segment : unlisted) {
             // One at a time, so that deleting a large topic does not stall sealing.
             synchronized (node) {
                 // A later replica of the group reuses the file names.
                 requireOpen();
                 directory.delete(segment);
+                unlisted.remove(segment);
             }
         }
     }

@@ -168,6 +168,23 @@ class SealedStorageTest {
     }
 
     @Test
+    void fileThatOutlivesItsPlaceInTheManifestIsReportedUntilItIsDeleted() {
+        fill(100);
+        IntStream.range(0, 100).forEach(i -> remove(GROUP, WEEKLY, i));
+        node.settle();
+        disk.setFailsDeletions(true);
+        node.advance(Duration.ofSeconds(20));
+        assertThat(stats().cleaningErrors()).anyMatch(error -> error.contains("not permitted"));
+        long usableBytes = disk.usableBytes();
+
+        disk.setFailsDeletions(false);
+        node.advance(Duration.ofSeconds(60));
+        assertThat(stats().cleaningErrors()).isEmpty();
+        assertThat(disk.usableBytes()).isGreaterThan(usableBytes);
+        assertThat(disk.list("segments/" + GROUP)).noneMatch(name -> name.endsWith(".sealed"));
+    }
+
+    @Test
     void failingCompactionIsReportedUntilItSucceedsOrIsNotNeeded() {
         fill(100);
         IntStream.range(0, 50).forEach(i -> remove(GROUP, WEEKLY, 2 * i));
