@@ -449,17 +449,14 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     /// Whether a caller may have been rejected only because this node has not started, or has not
-    /// yet applied the caller's join. Raft ids only grow, so this excludes a removed node with a
-    /// lower id.
+    /// yet applied the caller's join. A removed node looks the same, and reports its removal itself.
     boolean isEarly(PeerHello caller) {
         Self own = self;
         if (!caller.isCompatible()) {
             return false;
         }
         return own == null
-                || (caller.cluster().equals(own.cluster)
-                        && caller.from() > own.node
-                        && peerIds.stream().allMatch(known -> known < caller.from()));
+                || (caller.cluster().equals(own.cluster) && !peers.containsKey(caller.from()));
     }
 
     /// Moves the connection of an accepted hello to its lane's event loop, and responds.

@@ -335,6 +335,14 @@ class TcpPeerLinkTest {
     }
 
     @Test
+    void onlyAnUnknownNodeOfThisClusterMayBeEarly() throws IOException {
+        TcpPeerLink two = listen(2, 0, new RecordingReceiver());
+        assertThat(two.isEarly(RawPeer.hello(1, 2))).isTrue();
+        assertThat(two.isEarly(RawPeer.hello(3, 2))).isTrue();
+        assertThat(two.isEarly(new PeerHello(PeerLane.RAFT, 1, 2, "others"))).isFalse();
+    }
+
+    @Test
     void rejectedClientsReceiveTheReason() throws IOException {
         RecordingReceiver receiver = new RecordingReceiver();
         TcpPeerLink two = two(receiver);
