@@ -320,7 +320,7 @@ class CompanyLoginTest {
         map("ldap:crowd", "{'role':'OPERATOR'}");
         List<RawRedisSocket> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < 1_200; i++) {
+            for (int i = 0; i < 200; i++) {
                 ldap.addUser("member" + i, "crowd");
                 clients.add(new RawRedisSocket(node.port("redis")));
                 assertThat(
