@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -219,13 +218,13 @@ public final class MessageWriter {
     private static boolean isRetryable(Result<AppendedBatch> outcome, BrokerException failure) {
         return failure.reason() == BrokerException.Reason.UNAVAILABLE
                 && !(outcome instanceof Result.Rejected<AppendedBatch> rejected
-                        && rejected.reason() == ProposalOutcome.Reason.DISK_FULL);
+                        && rejected.reason() == AppendError.DISK_FULL);
     }
 
     private static BrokerException failureOf(Result<AppendedBatch> outcome) {
         if (outcome instanceof Result.Rejected<AppendedBatch> rejected) {
             return switch (AppendError.of(rejected.reason())) {
-                case NO_PARTITION, NOT_LEADER, BUSY ->
+                case NO_PARTITION, NOT_LEADER, BUSY, DISK_FULL ->
                         BrokerException.unavailable(rejected.message());
                 default -> BrokerException.invalidMessage(rejected.message());
             };

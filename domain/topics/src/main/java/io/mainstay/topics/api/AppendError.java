@@ -35,10 +35,12 @@ public enum AppendError implements NumberedEnum, Result.Reason {
     PRODUCER_FENCED(12, Kind.CONFLICT),
     /// The producer has no open transaction, or has not added this partition to it.
     NO_TRANSACTION(13, Kind.CONFLICT),
-    /// Too many writes are pending, or the disk or its quota is full. A later retry may succeed.
+    /// Too many writes are pending, or too few replicas are in sync. A later retry may succeed.
     BUSY(14, Kind.UNAVAILABLE),
     /// The partition does not know the producer, and the memory for producers is full.
-    TOO_MANY_PRODUCERS(15, Kind.LIMIT);
+    TOO_MANY_PRODUCERS(15, Kind.LIMIT),
+    /// The disk or the namespace's quota is full.
+    DISK_FULL(16, Kind.UNAVAILABLE);
 
     private final int number;
     private final Kind kind;

@@ -3,6 +3,8 @@ package io.mainstay.topics.service;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -40,6 +42,7 @@ final class ForwardedAppendHandler {
     private final Supplier<TopicsView> topics;
     private final PartitionGroupLookup partitions;
     private final PartitionAppender appender;
+    private final FeatureGate features;
     private final Clock clock;
 
     /// The incomplete batches by upload number. Guarded by `this`.
@@ -55,7 +58,9 @@ final class ForwardedAppendHandler {
             Supplier<TopicsView> topics,
             PartitionGroupLookup partitions,
             PartitionAppender appender,
+            FeatureGate features,
             Clock clock) {
+        this.features = features;
         this.topics = topics;
         this.partitions = partitions;
         this.appender = appender;
@@ -107,12 +112,22 @@ final class ForwardedAppendHandler {
                     TopicView.indexOf(partition),
                     bytes.slice(),
                     hold,
-                    result -> outcome.complete(AppendReply.of(result)));
+                    result -> outcome.complete(toReply(result)));
         }
         var _ =
                 CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
                         .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList())
                         .thenAccept(all -> done.accept(new Result.Applied<>(all)));
+    }
+
+    private AppendReply toReply(Result<AppendedBatch> result) {
+        // A node of 0.4.0 cannot decode that reason.
+        return AppendReply.of(
+                result instanceof Rejected<AppendedBatch> rejected
+                                && rejected.reason() == AppendError.DISK_FULL
+                                && !features.isEnabled(Feature.DISK_LIMITS)
+                        ? new Rejected<>(AppendError.BUSY, rejected.message())
+                        : result);
     }
 
     private void onChunk(

@@ -4,7 +4,6 @@ import io.mainstay.common.Check;
 import io.mainstay.common.DiskQuota;
 import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendError;
@@ -80,7 +79,7 @@ final class PartitionAppender {
     /// Returns a rejection if the topic's namespace has reached its disk quota.
     @Nullable Result<AppendedBatch> checkQuota(TopicView topic) {
         return diskQuota.rejection(topic.namespace()) instanceof String exceeded
-                ? new Result.Rejected<>(ProposalOutcome.Reason.DISK_FULL, exceeded)
+                ? new Result.Rejected<>(AppendError.DISK_FULL, exceeded)
                 : null;
     }
 

@@ -307,7 +307,7 @@ final class PartitionRaftGroup implements AutoCloseable {
             return new Rejected<>(
                     switch (rejected.reason()) {
                         case NOT_LEADER -> AppendError.NOT_LEADER;
-                        case DISK_FULL -> rejected.reason();
+                        case DISK_FULL -> AppendError.DISK_FULL;
                         default -> AppendError.BUSY;
                     },
                     rejected.message());

@@ -186,7 +186,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.unreadTimes =
                 new UnreadTimeLookup(topics::view, lookup, runtime.leaderCalls(), this::submit);
         unreadTimes.serve();
-        new ForwardedAppendHandler(topics::view, lookup, appender, platform.clock())
+        new ForwardedAppendHandler(
+                        topics::view, lookup, appender, flush.features(), platform.clock())
                 .serve(runtime, codecs::submit);
         partitions.onReplica(
                 replica -> {

@@ -203,6 +203,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                 OUTSIDE_TRANSACTION,
                                 CONCURRENT_TRANSACTION,
                                 TOO_MANY_PRODUCERS,
+                                DISK_FULL,
                                 BUSY ->
                                 PublishOutcome.FAILED;
                     };

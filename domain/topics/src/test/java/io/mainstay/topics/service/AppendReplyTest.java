@@ -20,6 +20,7 @@ class AppendReplyTest {
                         new Result.Applied<>(new AppendedBatch.Stored(7, 2)),
                         new Result.Applied<>(new AppendedBatch.Duplicate(7, 2)),
                         new Result.Rejected<>(AppendError.NOT_LEADER, "moved"),
+                        new Result.Rejected<>(AppendError.DISK_FULL, "full"),
                         new Result.Rejected<>(
                                 new InvalidRecords(
                                         AppendError.INVALID_TIMESTAMP,

@@ -261,7 +261,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                     version >= FIRST_VERSION_WITH_IMPLICIT_ADD
                             ? Errors.CONCURRENT_TRANSACTIONS
                             : Errors.NOT_ENOUGH_REPLICAS;
-            case BUSY, NOT_FIRST_BATCH -> Errors.NOT_ENOUGH_REPLICAS;
+            case BUSY, DISK_FULL, NOT_FIRST_BATCH -> Errors.NOT_ENOUGH_REPLICAS;
             case TOO_MANY_PRODUCERS -> Errors.POLICY_VIOLATION;
         };
     }
