@@ -68,6 +68,8 @@ export class Live {
   private stream: EventSource | null = null;
   private eventsAtMs = 0;
   private timer = 0;
+  /** The number of the latest poll. The response to an earlier one may be for a previous user. */
+  private polls = 0;
   /** The user who selected `namespace`. */
   private selectedBy: string | null = null;
 
@@ -175,6 +177,7 @@ export class Live {
 
   private async poll() {
     clearTimeout(this.timer);
+    const number = ++this.polls;
     try {
       const [session, overview, protection, namespaces] = await Promise.all([
         // Checked on every poll, because the node may end the session or start to require one.
@@ -183,11 +186,17 @@ export class Live {
         api.protection(),
         api.namespaces(),
       ]);
+      if (number !== this.polls) {
+        return;
+      }
       this.session = session;
       this.namespaces = namespaces.map((each) => each.namespace);
       this.followUrl();
       this.update(overview, protection);
     } catch (failure) {
+      if (number !== this.polls) {
+        return;
+      }
       if (failure instanceof ApiError && failure.status === 401) {
         this.requireSignIn();
         return;

@@ -3,6 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.LongTest;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// Tests signing in and out. Each test starts its own node, because the first user changes who may
 /// use a node.
@@ -84,11 +86,34 @@ abstract class ConsoleSignInCases extends ConsoleCases {
                 instance);
         browser.awaitText(SERVICES, "ORDERS");
 
-        browser.click("Sign out");
-        browser.awaitText("h1", "Sign in");
+        signsOutDuringAPoll();
         browser.navigate(url);
         browser.awaitText("h1", "Sign in");
         assertThat(browser.texts("header .who")).isEmpty();
         assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
+    }
+
+    private void signsOutDuringAPoll() {
+        browser.script(
+                """
+                const send = fetch;
+                window.fetch = async (...request) => {
+                    const response = await send(...request);
+                    if (String(request[0]).endsWith('overview') && !window.release) {
+                        await new Promise((resolve) => (window.release = resolve));
+                    }
+                    return response;
+                };
+                """);
+        Conditions.await(
+                "a poll",
+                Duration.ofMinutes(1),
+                () -> (Boolean) browser.script("return !!window.release"));
+        browser.click("Sign out");
+        browser.fill("user", "next");
+        browser.script(
+                "window.release(); return fetch('livez').then(() => new Promise((done) => setTimeout(done, 200)))");
+        assertThat(browser.script("return document.querySelector('[name=user]')?.value"))
+                .isEqualTo("next");
     }
 }
