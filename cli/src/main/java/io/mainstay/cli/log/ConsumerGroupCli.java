@@ -55,10 +55,18 @@ public final class ConsumerGroupCli extends CommandGroup {
 
     private static Subcommand show() {
         return GROUP.show(
-                        "Shows the committed offset, end offset and lag of a consumer group for each partition.",
+                        "Shows the committed offset, end offset, lag and members of a consumer group for each partition. Without a commit, the offset is the start of the partition.",
                         "group show billing --watch")
                 .rowsOf("positions")
-                .columns("topic", "partition", "offset", "end", "lag", "lag-seconds=lagMs")
+                .columns(
+                        "topic",
+                        "partition",
+                        "offset",
+                        "end",
+                        "lag",
+                        "lag-seconds=lagMs",
+                        "committed",
+                        "members")
                 .formatting("lagMs", CellFormat.SECONDS)
                 .withListOptions();
     }

@@ -155,7 +155,9 @@ final class CopyTopicCommand extends AdminCommand {
                         new Committed(
                                 (int) CliJson.number(position, "partition"),
                                 CliJson.number(position, "offset"));
-                if (topic.equals(CliJson.member(position, "topic")) && committed.offset() >= 0) {
+                if (topic.equals(CliJson.member(position, "topic"))
+                        && committed.offset() >= 0
+                        && !Boolean.FALSE.equals(CliJson.member(position, "committed"))) {
                     groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(committed);
                     translationOf(committed.partition()).put(committed.offset(), 0L);
                 }

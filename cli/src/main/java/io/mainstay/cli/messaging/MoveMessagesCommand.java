@@ -24,6 +24,7 @@ import java.util.Map;
                         + " during the move are not moved. A message is removed only once it is durable in the target. The move stops if the target rejects one.",
         footerHeading = "%nExamples:%n",
         footer = {
+            "  mainstay queue move orders.dead --to-origin",
             "  mainstay queue move orders.dead orders",
             "  mainstay queue move orders.dead orders --limit 10"
         })
@@ -35,8 +36,18 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "The source queue.")
     private String queue = "";
 
-    @Parameters(index = "1", paramLabel = "TARGET", description = "The target queue.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "TARGET",
+            description = "The target queue.")
     private String target = "";
+
+    @Option(
+            names = "--to-origin",
+            description =
+                    "Instead of a target: returns each dead letter to the queue that dead-lettered it, with its routing key. Other messages stay.")
+    private boolean toOrigin;
 
     @Option(
             names = "--limit",
@@ -49,7 +60,12 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         if (limit < 1) {
             throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 or more");
         }
+        if (toOrigin != target.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "give either TARGET or --to-origin");
+        }
         long remaining = limit;
+        long ready = -1;
+        long skipped = 0;
         long moved = 0;
         String stopReason = "";
         while (remaining > 0 && stopReason.isEmpty()) {
@@ -57,9 +73,9 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
             long batchMoved = number(response, "moved");
             // The first response bounds the total, so messages that arrive or return during the
             // move are not moved.
-            remaining =
-                    (moved == 0 ? Math.min(remaining, number(response, "ready")) : remaining)
-                            - batchMoved;
+            ready = ready < 0 ? number(response, "ready") : ready;
+            skipped = Math.min(number(response, "skipped"), ready - moved - batchMoved);
+            remaining = Math.min(limit, ready - skipped) - moved - batchMoved;
             moved += batchMoved;
             stopReason = String.valueOf(CliJson.member(response, "stopped"));
             if (batchMoved == 0) {
@@ -68,14 +84,16 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("moved", moved);
+        result.put("skipped", skipped);
         result.put("stopped", stopReason);
         printResult(
                 result,
-                "moved %s from %s to %s%s"
+                "moved %s from %s to %s%s%s"
                         .formatted(
                                 QuantityFormatter.plural(moved, "message"),
                                 TextTable.text(queue),
-                                TextTable.text(target),
+                                toOrigin ? "their origins" : TextTable.text(target),
+                                skipped == 0 ? "" : ", skipped " + skipped,
                                 stopReason.isEmpty()
                                         ? ""
                                         : ", then stopped: " + TextTable.text(stopReason)));
@@ -84,7 +102,11 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
 
     private Map<String, Object> body(long remaining) {
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("target", target);
+        if (toOrigin) {
+            body.put("toOrigin", true);
+        } else {
+            body.put("target", target);
+        }
         body.put("limit", Math.min(MAX_BATCH_SIZE, remaining));
         return body;
     }

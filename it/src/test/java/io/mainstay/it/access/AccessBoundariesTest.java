@@ -531,13 +531,18 @@ class AccessBoundariesTest {
         for (String request :
                 List.of(
                         "GET /messaging/mqtt/retained",
+                        "GET /messaging/mqtt/retained/t",
                         "GET /messaging/jms/scheduled",
                         "DELETE /messaging/mqtt/sessions/c",
                         "DELETE /messaging/mqtt/retained/t",
                         "DELETE /messaging/jms/scheduled/1-1")) {
             api("viewer", request, "", 403);
             api("partial", request, "", 403);
-            api("complete", request, "", request.startsWith("GET") ? 200 : 404);
+            api(
+                    "complete",
+                    request,
+                    "",
+                    request.startsWith("GET") && !request.endsWith("/t") ? 200 : 404);
         }
     }
 }

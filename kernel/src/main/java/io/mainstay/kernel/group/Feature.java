@@ -49,6 +49,12 @@ public enum Feature {
     /// Role mappings for the users of identity providers, and sessions that every node knows.
     STORED_LOGINS(FormatLevel.V0_5),
 
+    /// A coordinator reports the partitions that are assigned to the members of its consumer groups.
+    GROUP_ASSIGNMENTS(FormatLevel.V0_5),
+
+    /// A job that is replaced keeps its last run.
+    KEPT_LAST_RUN(FormatLevel.V0_5),
+
     /// Every node tells the others whether it is about to stop.
     STOP_TURNS(FormatLevel.V0_5);
 

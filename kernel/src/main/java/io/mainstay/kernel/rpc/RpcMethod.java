@@ -138,6 +138,7 @@ public record RpcMethod<Q, A>(
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;
         public static final int TOPIC_DESCRIBE_GROUPS = 236;
+        public static final int TOPIC_GROUP_ASSIGNMENTS = 310;
         public static final int GATEWAY_STATS = 237;
         public static final int GATEWAY_RATE_LIMITS = 261;
         public static final int GATEWAY_RATE_USAGE = 262;

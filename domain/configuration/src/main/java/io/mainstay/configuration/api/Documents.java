@@ -65,10 +65,13 @@ public interface Documents {
             DocumentAuthor author,
             Consumer<Result<DocumentWrite>> done);
 
-    /// Removes a gray version. Succeeds if there is none.
+    /// Removes a gray version.
+    ///
+    /// @param ifRevision the revision that it must have; with 0, any or none
     void endGray(
             DocumentKey key,
             String grayName,
+            long ifRevision,
             DocumentAuthor author,
             Consumer<Result<DocumentWrite>> done);
 

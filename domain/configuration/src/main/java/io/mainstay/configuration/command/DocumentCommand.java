@@ -1,5 +1,6 @@
 package io.mainstay.configuration.command;
 
+import io.mainstay.common.codec.Appended;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
@@ -47,8 +48,14 @@ public sealed interface DocumentCommand {
             StorageBounds bounds)
             implements DocumentCommand {}
 
+    /// @param ifRevision the revision that the gray version must have; 0 for any
     @Tag(4)
-    record EndGray(DocumentKey key, String grayName, DocumentAuthor author, StorageBounds bounds)
+    record EndGray(
+            DocumentKey key,
+            String grayName,
+            DocumentAuthor author,
+            StorageBounds bounds,
+            @Appended @Since(FormatLevel.V0_5) long ifRevision)
             implements DocumentCommand {}
 
     @Tag(5)

@@ -205,9 +205,10 @@ final class DocumentService implements Documents, NacosDefaultIdStore {
     public void endGray(
             DocumentKey key,
             String grayName,
+            long ifRevision,
             DocumentAuthor author,
             Consumer<Result<DocumentWrite>> done) {
-        write(new EndGray(key, grayName, author, policy.bounds().get()), done);
+        write(new EndGray(key, grayName, author, policy.bounds().get(), ifRevision), done);
     }
 
     @Override

@@ -112,8 +112,11 @@ record DocumentChange(
                 : new Result.Applied<>(DocumentWrite.of(write(draft, Operation.ROLLBACK), effect));
     }
 
-    Result<DocumentWrite> endGray(DocumentKey key, String name) {
+    Result<DocumentWrite> endGray(DocumentKey key, String name, long ifRevision) {
         Document gray = grayVersion(key, name);
+        if (ifRevision != 0 && ifRevision != revisionOf(gray)) {
+            return conflict(key, gray);
+        }
         return gray == null
                 ? new Result.Applied<>(DocumentWrite.of(0, Effect.UNCHANGED))
                 : new Result.Applied<>(DocumentWrite.of(writeRemoval(gray), Effect.REMOVED));

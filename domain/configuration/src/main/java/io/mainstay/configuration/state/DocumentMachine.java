@@ -83,8 +83,9 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Resu
                                     var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
                                     .rollback(key, revision, precondition);
-                    case EndGray(var key, var name, var author, var bounds) ->
-                            new DocumentChange(table, timeMs, author, bounds).endGray(key, name);
+                    case EndGray(var key, var name, var author, var bounds, long ifRevision) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .endGray(key, name, ifRevision);
                     case PromoteGray(var key, var name, var precondition, var author, var bounds) ->
                             new DocumentChange(table, timeMs, author, bounds)
                                     .promoteGray(key, name, precondition);

@@ -167,9 +167,11 @@ class DocumentMachineTest {
                 draft(A, "address").withGray(new GrayRule("z", List.of("::1"), Map.of())));
         assertThat(List.of(textFor("::1", "blue"), textFor("::2", "blue"), textFor("::2", "red")))
                 .containsExactly("address", "label", "main");
-        assertThat(run(new EndGray(A, "", AUTHOR, bounds)))
+        assertThat(run(new EndGray(A, "", AUTHOR, bounds, 0)))
                 .isEqualTo(DocumentWrite.Effect.UNCHANGED);
-        run(new EndGray(A, "z", AUTHOR, bounds));
+        assertThat(run(new EndGray(A, "z", AUTHOR, bounds, Long.MAX_VALUE)))
+                .isEqualTo(Result.Kind.CONFLICT);
+        run(new EndGray(A, "z", AUTHOR, bounds, 0));
         assertThat(textFor("::1", "red")).isEqualTo("main");
         run(new PromoteGray(A, "tag_blue", Precondition.NONE, AUTHOR, bounds));
         assertThat(textFor("::1", "red")).isEqualTo("label");

@@ -49,7 +49,7 @@ public final class RandomDocumentCommands {
                             precondition(random),
                             AUTHOR,
                             BOUNDS);
-            case 3 -> new EndGray(key, rule(random).name(), AUTHOR, BOUNDS);
+            case 3 -> new EndGray(key, rule(random).name(), AUTHOR, BOUNDS, 0);
             case 4 ->
                     new PromoteGray(key, rule(random).name(), precondition(random), AUTHOR, BOUNDS);
             case 5 ->

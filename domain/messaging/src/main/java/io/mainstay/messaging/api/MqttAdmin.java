@@ -43,6 +43,9 @@ public interface MqttAdmin {
     void listRetained(
             VhostView vhost, NameRange range, Consumer<Result<List<RetainedSummary>>> done);
 
+    /// Reads a topic's retained message with its whole payload. A rejection is `NOT_FOUND` if it has none.
+    void readRetained(VhostView vhost, String topic, Consumer<Result<RetainedSummary>> done);
+
     /// Closes the session's connection, publishes its will, and deletes its subscriptions and
     /// messages. Returns whether it existed.
     void deleteSession(VhostView vhost, String clientId, Consumer<Result<Boolean>> done);

@@ -185,24 +185,27 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
         new QueueImporter(session, queue, closing(session, done)).start(messages);
     }
 
+    /// @param skipped the messages that stay because they have no destination with space
     /// @param ready the messages that were ready at the start
     /// @param stopReason empty unless a failure stopped the move
-    public record Moved(long moved, long ready, String stopReason) {}
+    public record Moved(long moved, long skipped, long ready, String stopReason) {}
 
-    /// Moves up to `limit` messages; see [MessageMover].
+    /// See [MessageMover].
     ///
+    /// @param maxRead the number of messages at the head of the source that the move may read
     /// @param isCancelled checked before each batch
     public void move(
-            QueueView source,
-            QueueView target,
-            int limit,
+            MoveRequest request,
+            long maxRead,
             BooleanSupplier isCancelled,
             Consumer<Moved> done,
             Consumer<Rejected<?>> onFailure) {
         QueueSession session = open();
         MessageMover mover =
-                new MessageMover(session, source, target, isCancelled, closing(session, done));
+                new MessageMover(session, request, isCancelled, closing(session, done));
         session.inspect(
-                source, stats -> mover.start(stats.ready(), limit), closing(session, onFailure));
+                request.source(),
+                stats -> mover.start(stats.ready(), Math.min(maxRead, stats.ready())),
+                closing(session, onFailure));
     }
 }

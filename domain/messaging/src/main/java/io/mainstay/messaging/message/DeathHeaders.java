@@ -1,5 +1,8 @@
 package io.mainstay.messaging.message;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +13,7 @@ import java.util.Map;
 public final class DeathHeaders {
 
     private static final String X_DEATH = "x-death";
+    private static final int MAX_SHORT_STRING_BYTES = 255;
 
     /// The field with the time of the latest death, if there were several. `time` has the first.
     public static final String LAST_TIME = "last-time";
@@ -83,6 +87,29 @@ public final class DeathHeaders {
             }
         }
         return false;
+    }
+
+    /// The queue that dead-lettered a message, and the exchange and routing key that it had there.
+    public record Origin(String queue, String exchange, String routingKey) {}
+
+    /// Returns the origin in the latest death, or `null` if the headers have no valid one. A publisher
+    /// can set them to anything.
+    public static @Nullable Origin lastOrigin(FieldTable headers) {
+        List<FieldTable> deaths = deaths(headers);
+        FieldTable last = deaths.isEmpty() ? FieldTable.EMPTY : deaths.getFirst();
+        return last.get("queue") instanceof String queue
+                        && last.get("exchange") instanceof String exchange
+                        && last.get("routing-keys") instanceof List<?> keys
+                        && !keys.isEmpty()
+                        && keys.getFirst() instanceof String key
+                        && isShortString(exchange)
+                        && isShortString(key)
+                ? new Origin(queue, exchange, key)
+                : null;
+    }
+
+    private static boolean isShortString(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length <= MAX_SHORT_STRING_BYTES;
     }
 
     /// Returns how often consumers have rejected a dead letter.

@@ -69,7 +69,7 @@ public record GroupInspector(AdminSession admin) {
         return await(admin.user().namespace().groupAdmin().describe(group));
     }
 
-    /// Returns the groups that have an offset in a topic, each with only its offsets there.
+    /// Returns the groups that consume a topic, each with only its lag there.
     public List<GroupLag> consumersOf(TopicView topic) {
         return await(admin.user().namespace().lag().ofAll()).stream()
                 .filter(
@@ -146,9 +146,9 @@ public record GroupInspector(AdminSession admin) {
             List<GroupLag.Partition> queues = new ArrayList<>();
             Map<Integer, Long> retried = new HashMap<>();
             for (GroupLag.Partition queue : group.partitions()) {
-                if (RocketMqNames.clientTopic(queue.committed().topic()).equals(retryTopic)) {
-                    retried.put(queue.committed().partition(), queue.committed().offset());
-                } else if (isVisible(queue.committed())) {
+                if (RocketMqNames.clientTopic(queue.position().topic()).equals(retryTopic)) {
+                    retried.put(queue.position().partition(), queue.position().offset());
+                } else if (isVisible(queue.position())) {
                     queues.add(queue);
                 }
             }

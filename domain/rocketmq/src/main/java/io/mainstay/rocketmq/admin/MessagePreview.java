@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// A message with only the start of its body.
+/// A message, usually with only the start of its body.
 ///
 /// @param bodyBytes the size of the whole body
 /// @param held `null` for a message in its queue
@@ -18,6 +18,10 @@ public record MessagePreview(StoredMessage stored, int bodyBytes, @Nullable Held
 
     public static MessagePreview of(StoredMessage stored) {
         return ofHeld(stored, null);
+    }
+
+    public static MessagePreview whole(StoredMessage stored) {
+        return new MessagePreview(stored, stored.message().body().length, null);
     }
 
     static MessagePreview ofHeld(StoredMessage stored, @Nullable HeldRecord held) {

@@ -87,7 +87,7 @@ public final class MessageTraceBuilder {
                     group.name(),
                     !isHeld
                             && group.partitions().stream()
-                                    .map(GroupLag.Partition::committed)
+                                    .map(GroupLag.Partition::position)
                                     .anyMatch(
                                             at ->
                                                     at.partition() == stored.queue()

@@ -4,6 +4,7 @@ import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.broker.RecordMapping;
 import io.mainstay.topics.api.HeldRecord;
@@ -13,6 +14,7 @@ import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.TopicView;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Lists delayed and half messages, and decides on them in place of their producers.
 public record PendingMessages(AdminSession admin) {
+
+    private static final int SEARCH_PAGE_SIZE = 50;
 
     public record TopicCounts(TopicView topic, HeldRecords.Counts counts) {}
 
@@ -66,6 +70,35 @@ public record PendingMessages(AdminSession admin) {
             }
         }
         return new MessagePage(found, null);
+    }
+
+    /// @param isComplete false if a limit stopped the search
+    public record Matches(List<MessagePreview> messages, boolean isComplete) {}
+
+    /// Finds the half and delayed messages with a key or a unique key. No index has them, so this reads each.
+    public Matches find(String topic, String key, Duration timeout) {
+        long deadlineNanos = admin.clock().nanoTime() + timeout.toNanos();
+        List<MessagePreview> found = new ArrayList<>();
+        for (boolean half : List.of(true, false)) {
+            for (MessagePage.Cursor from = MessagePage.Cursor.parse(""); from != null; ) {
+                if (found.size() >= MessageLookup.MAX_MESSAGES
+                        || admin.clock().nanoTime() - deadlineNanos >= 0) {
+                    return new Matches(found, false);
+                }
+                MessagePage page = list(topic, half, from, SEARCH_PAGE_SIZE);
+                page.messages().stream()
+                        .filter(each -> hasKey(each.stored().message(), key))
+                        .forEach(found::add);
+                from = page.next();
+            }
+        }
+        return new Matches(found, true);
+    }
+
+    private static boolean hasKey(Message message, String key) {
+        return key.equals(message.uniqueKey())
+                || (" " + message.properties().getOrDefault(Message.KEYS, "") + " ")
+                        .contains(" " + key + " ");
     }
 
     /// @param action `commit`, `rollback` or `check` for a half message; `deliver` or `cancel` for a delayed one

@@ -9,6 +9,9 @@ public interface ConsumerLag {
     /// Measures all groups. Fails rather than omitting a group.
     CompletableFuture<List<GroupLag>> ofAll();
 
-    /// Adds the lag in time to a result of [ConsumerGroupAdmin#describe].
+    /// Measures a result of [ConsumerGroupAdmin#describe].
     CompletableFuture<GroupLag> of(ConsumerGroupAdmin.Details group);
+
+    /// Measures only the lag in records, which reads nothing from disk.
+    CompletableFuture<List<GroupLag>> inRecords(List<ConsumerGroupAdmin.Details> groups);
 }

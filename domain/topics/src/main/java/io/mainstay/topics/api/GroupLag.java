@@ -7,19 +7,29 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// The lag of a consumer group in the partitions for which it has committed an offset. A lag that
-/// cannot be determined is [#UNKNOWN], and so is each total that includes it.
+/// The lag of a consumer group in all partitions of the topics in which it has a committed offset or
+/// an assignment. A lag that cannot be determined is [#UNKNOWN], and so is each total that includes it.
 public record GroupLag(String name, int members, List<Partition> partitions) {
 
     public static final long UNKNOWN = -1;
 
+    /// @param position without a commit, the log start offset
+    /// @param members the ids of the members that hold the partition; several only in a share group
     /// @param lagMs the age of the first unread batch, by its timestamp; 0 if there is none
-    public record Partition(ConsumerGroupAdmin.GroupOffset committed, long lagMs) {}
+    public record Partition(
+            ConsumerGroupAdmin.GroupOffset position,
+            boolean isCommitted,
+            List<String> members,
+            long lagMs) {
+        public Partition withLagMs(long other) {
+            return new Partition(position, isCommitted, members, other);
+        }
+    }
 
     /// Returns the sum of the partitions' lags in records.
     public long records() {
         LongSummaryStatistics all =
-                partitions.stream().mapToLong(each -> each.committed.lag()).summaryStatistics();
+                partitions.stream().mapToLong(each -> each.position.lag()).summaryStatistics();
         return all.getMin() < 0 ? UNKNOWN : all.getSum();
     }
 
@@ -36,7 +46,7 @@ public record GroupLag(String name, int members, List<Partition> partitions) {
     public SortedMap<String, GroupLag> byTopic() {
         SortedMap<String, GroupLag> topics = new TreeMap<>();
         partitions.stream()
-                .collect(Collectors.groupingBy(each -> each.committed.topic()))
+                .collect(Collectors.groupingBy(each -> each.position.topic()))
                 .forEach((topic, own) -> topics.put(topic, new GroupLag(name, members, own)));
         return topics;
     }

@@ -9,6 +9,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.GroupResponses;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.PartitionAssignment;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupRpcs.EndTransactionRequest;
 import io.mainstay.topics.coordinator.ConsumerGroupRpcs.ResetRequest;
@@ -22,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A cluster-wide [ConsumerGroupAdmin] that sends each request to the node that coordinates the
 /// group.
@@ -77,6 +80,12 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 (_, group, done) ->
                         locals.apply(QualifiedName.namespaceOf(group))
                                 .describe(QualifiedName.nameOf(group))
+                                .thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.ASSIGNMENTS,
+                (_, request, done) ->
+                        locals.apply(request.namespace())
+                                .assignments(request.groups())
                                 .thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.RESET,
@@ -213,6 +222,37 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         rpc.call(node, ConsumerGroupRpcs.DESCRIBE, qualify(name), response::complete);
         return response.thenApply(
                 details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
+    }
+
+    /// Sends one request to each coordinator, and fails if one does not respond.
+    CompletableFuture<List<PartitionAssignment>> assignments(List<String> groups) {
+        CompletableFuture<Stream<PartitionAssignment>> all =
+                CompletableFuture.completedFuture(Stream.empty());
+        for (var coordinated :
+                groups.stream()
+                        .collect(Collectors.groupingBy(coordinator::applyAsInt))
+                        .entrySet()) {
+            all =
+                    all.thenCombine(
+                            assignmentsAt(coordinated.getKey(), coordinated.getValue()),
+                            (before, more) -> Stream.concat(before, more.stream()));
+        }
+        return all.thenApply(Stream::toList);
+    }
+
+    private CompletableFuture<List<PartitionAssignment>> assignmentsAt(
+            int node, List<String> groups) {
+        if (isLocal(node)) {
+            return local.assignments(groups);
+        }
+        CompletableFuture<Optional<List<PartitionAssignment>>> response = new CompletableFuture<>();
+        rpc.call(
+                node,
+                ConsumerGroupRpcs.ASSIGNMENTS,
+                new ConsumerGroupRpcs.AssignmentsRequest(namespace, groups),
+                response::complete);
+        return response.thenApply(
+                found -> found.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
     }
 
     private static RuntimeException unavailable() {

@@ -10,6 +10,7 @@ import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ConditionalOffsets;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.PartitionAssignment;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ShareProgressStore;
@@ -347,6 +348,13 @@ public final class ConsumerGroupCoordinator {
     /// Describes all groups of the cluster, or fails.
     public CompletableFuture<List<ConsumerGroupAdmin.Details>> describeAll() {
         return clusterAdmin == null ? describeLocal() : clusterAdmin.describeAll();
+    }
+
+    /// Returns the partitions that the members of these groups hold, or fails.
+    public CompletableFuture<List<PartitionAssignment>> assignments(List<String> groups) {
+        return clusterAdmin == null
+                ? localAdmin().assignments(groups)
+                : clusterAdmin.assignments(groups);
     }
 
     /// Describes the available groups that this node coordinates.

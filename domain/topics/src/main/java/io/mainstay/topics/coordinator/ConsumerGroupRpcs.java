@@ -8,6 +8,7 @@ import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
+import io.mainstay.topics.api.PartitionAssignment;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 
 import java.util.List;
@@ -37,6 +38,9 @@ final class ConsumerGroupRpcs {
     record ListRequest(String namespace, List<Integer> partitions) {}
 
     @Encoded
+    record AssignmentsRequest(String namespace, List<String> groups) {}
+
+    @Encoded
     record NamespaceEndRequest(String namespace, EndTransactionRequest end) {}
 
     /// Runs at the leader of the partitions' raft group.
@@ -61,6 +65,13 @@ final class ConsumerGroupRpcs {
                     LOOKUP_TIMEOUT_MS,
                     FieldCodec.TEXT,
                     FieldCodec.of(Details.class));
+
+    static final RpcMethod<AssignmentsRequest, List<PartitionAssignment>> ASSIGNMENTS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.TOPIC_GROUP_ASSIGNMENTS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    FieldCodec.of(AssignmentsRequest.class),
+                    FieldCodec.of(PartitionAssignment.class).list());
 
     static final RpcMethod<ResetRequest, ResetOutcome> RESET =
             new RpcMethod<>(

@@ -2,6 +2,7 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.PartitionAssignment;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -160,6 +161,10 @@ record LocalConsumerGroupAdmin(
         }
         return done.thenApply(
                 _ -> described.stream().sorted(Comparator.comparing(Details::name)).toList());
+    }
+
+    CompletableFuture<List<PartitionAssignment>> assignments(List<String> groups) {
+        return new AssignmentReader(service).read(groups);
     }
 
     /// A group uses one of three protocols.

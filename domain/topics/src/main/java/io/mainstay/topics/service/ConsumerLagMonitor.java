@@ -73,10 +73,11 @@ final class ConsumerLagMonitor {
 
     /// The names that begin with `kafka` are those of `kafka_exporter`.
     void registerMetrics(MetricRegistry meters) {
-        String records = "Offsets between the committed offset and the end of the partition";
+        String records =
+                "Offsets after the committed offset, or all of the partition without a commit";
         meters.gauges(
                 Metric.of("mainstay.consumer.lag.records", records),
-                perPartition(each -> each.committed().lag()));
+                perPartition(each -> each.position().lag()));
         meters.gauges(
                 Metric.of(
                                 "mainstay.consumer.lag",
@@ -85,10 +86,11 @@ final class ConsumerLagMonitor {
                 perPartition(each -> each.lagMs() / 1e3));
         meters.gauges(
                 Metric.of("kafka.consumergroup.lag", records),
-                perPartition(each -> each.committed().lag()));
+                perPartition(each -> each.position().lag()));
         meters.gauges(
                 Metric.of("kafka.consumergroup.current.offset", "Committed offset"),
-                perPartition(each -> each.committed().offset()));
+                perPartition(
+                        each -> each.isCommitted() ? each.position().offset() : GroupLag.UNKNOWN));
         meters.gauges(
                 Metric.of("kafka.consumergroup.lag.sum", "Lag in all partitions of the topic"),
                 perTopic(GroupLag::records));
@@ -99,7 +101,8 @@ final class ConsumerLagMonitor {
                 perTopic(
                         own ->
                                 own.partitions().stream()
-                                        .mapToLong(each -> each.committed().offset())
+                                        .filter(GroupLag.Partition::isCommitted)
+                                        .mapToLong(each -> each.position().offset())
                                         .sum()));
         meters.gauges(
                 Metric.of("kafka.consumergroup.members", "Members of the consumer group"),
@@ -111,10 +114,9 @@ final class ConsumerLagMonitor {
                 forEachGroup(
                         (labels, group) -> {
                             for (GroupLag.Partition each : group.partitions()) {
-                                labels.put("topic", each.committed().topic());
+                                labels.put("topic", each.position().topic());
                                 labels.put(
-                                        "partition",
-                                        Integer.toString(each.committed().partition()));
+                                        "partition", Integer.toString(each.position().partition()));
                                 addIfKnown(series, labels, value.applyAsDouble(each));
                             }
                         });

@@ -52,8 +52,8 @@ final class ConsumerLagTrend {
                             Commit commit =
                                     new Commit(
                                             key,
-                                            each.committed().partition(),
-                                            each.committed().offset());
+                                            each.position().partition(),
+                                            each.position().offset());
                             long since = previous.getOrDefault(commit, nowNanos);
                             sinceNanos.put(commit, since);
                             isStalled |= nowNanos - since >= window.toNanos();

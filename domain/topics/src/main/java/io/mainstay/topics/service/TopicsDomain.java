@@ -314,7 +314,8 @@ public final class TopicsDomain implements Domain {
                         new HangingTransactions(
                                 topicStore, transactionStore, context.platform().clock()));
         ConsumerLagService lag =
-                new ConsumerLagService(coordinator, topicStore, context.platform().clock());
+                new ConsumerLagService(
+                        coordinator, topicStore, context.platform().clock(), context.placement());
         TopicNamespaces namespaces =
                 new TopicNamespaces(
                         new TopicNamespaces.ClusterServices(

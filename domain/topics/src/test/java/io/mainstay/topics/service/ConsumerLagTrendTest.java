@@ -31,7 +31,8 @@ class ConsumerLagTrendTest {
     }
 
     private static Partition partition(int index, long offset, long lag, long lagMs) {
-        return new Partition(new GroupOffset("t", index, offset, offset + lag), lagMs);
+        return new Partition(
+                new GroupOffset("t", index, offset, offset + lag), true, List.of(), lagMs);
     }
 
     @Test

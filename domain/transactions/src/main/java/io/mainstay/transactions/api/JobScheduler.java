@@ -25,8 +25,8 @@ public interface JobScheduler {
     /// Returns the number of jobs in all namespaces.
     CompletableFuture<Long> totalCount();
 
-    /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
-    /// and `lastGid`.
+    /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, and
+    /// keeps `lastMs` and `lastGid`.
     default void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
         putIf(WriteCondition.ALWAYS, job, done);
     }

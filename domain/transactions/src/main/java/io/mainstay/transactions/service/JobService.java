@@ -5,6 +5,9 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -54,6 +57,7 @@ final class JobService {
     private final TransactionService transactions;
     private final Clock clock;
     private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("jobs");
+    private volatile FeatureGate features = FeatureGate.at(FormatLevel.MINIMUM);
     private final ReplicatedService<ScheduledJobMachine, TableReply> service =
             ReplicatedService.builder(
                             MachineId.JOBS,
@@ -71,6 +75,10 @@ final class JobService {
 
     void setQuota(NamespaceQuota newQuota) {
         quota = newQuota;
+    }
+
+    void setFeatures(FeatureGate newFeatures) {
+        features = newFeatures;
     }
 
     ReplicatedService<?, ?> service() {
@@ -204,18 +212,20 @@ final class JobService {
             WriteCondition condition, ScheduledJob job, Consumer<Result<Result.Empty>> done) {
         Result<Result.Empty> rejection =
                 condition.rejection("job " + QualifiedName.nameOf(job.name()));
-        if (condition instanceof WriteCondition.Always) {
-            submit(new ScheduledJobCommand.Put(job), false, done);
+        ScheduledJobCommand command;
+        if (features.isEnabled(Feature.KEPT_LAST_RUN)) {
+            command = new ScheduledJobCommand.Replace(condition, job);
+        } else if (condition instanceof WriteCondition.Always) {
+            command = new ScheduledJobCommand.Put(job);
         } else {
-            submit(
-                    new ScheduledJobCommand.PutIf(condition, job),
-                    false,
-                    result ->
-                            done.accept(
-                                    result.isRejectedAs(Result.Kind.NOT_FOUND)
-                                            ? rejection
-                                            : result));
+            command = new ScheduledJobCommand.PutIf(condition, job);
         }
+        submit(
+                command,
+                false,
+                result ->
+                        done.accept(
+                                result.isRejectedAs(Result.Kind.NOT_FOUND) ? rejection : result));
     }
 
     /// Returns the jobs of one namespace, under the names that its clients use.

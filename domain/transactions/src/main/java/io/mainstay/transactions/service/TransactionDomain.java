@@ -93,6 +93,7 @@ public final class TransactionDomain implements Domain {
         }
         ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
         transactions.services().forEach(service -> service.start(runtime));
+        transactions.setFeatures(context.placement());
         transactions.start(
                 runtime,
                 context.services().get(PeerRpc.class),

@@ -8,6 +8,7 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.blocks.ExpiringMap;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.LeaderContext;
@@ -152,6 +153,10 @@ final class TransactionService {
     void pauseOutgoingCalls() {
         paused = true;
         callers.pause();
+    }
+
+    void setFeatures(FeatureGate features) {
+        jobs.setFeatures(features);
     }
 
     /// Starts the periodic work. Call after the [#services] have started.

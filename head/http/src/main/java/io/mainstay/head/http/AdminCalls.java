@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Routes admin API requests. The steps, in order: check the `Host` header ([HostHeaderCheck]),
 /// serve console files, authenticate, reject cross-site requests, find the route, and authorize
@@ -47,6 +48,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     private static final String GUEST_DENIED_MESSAGE =
             "User 'guest' can connect only from this machine, which cannot be verified behind a proxy. Sign in as another user.";
+
+    /// The segments `=.` and `=..` are the names `.` and `..`, which browsers remove from a path
+    /// even if they are percent-encoded.
+    private static final Pattern ESCAPED_DOTS = Pattern.compile("(?<=/)=(\\.\\.?)(?=/|$)");
 
     private final AdminContext context;
     private final AccessControl access;
@@ -92,7 +97,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        List<String> parts = PathSegments.of(path == null ? "" : path);
+        List<String> parts =
+                PathSegments.of(path == null ? "" : ESCAPED_DOTS.matcher(path).replaceAll("$1"));
         Match<AdminRoute> found = routes.find(request.method(), parts);
         AdminRoute route = found == null ? null : found.route();
         if (route != null) {

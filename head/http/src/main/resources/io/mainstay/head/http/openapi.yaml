@@ -14,6 +14,8 @@ info:
     view and manage users. The SERVICE and CLIENT roles have no access, except as stated under the `coordination` tag.
 
     The routes and fields of one release keep working in the next, which may add new ones. A field whose name ends in `Ms` is a Unix time or a duration in milliseconds.
+
+    Names in a path are percent-encoded. Write the names `.` and `..` as `=.` and `=..`.
 servers:
   - url: http://127.0.0.1:8700
 security:
@@ -1239,6 +1241,8 @@ paths:
       parameters:
         - { name: key, in: query, description: "A key, a message id or an offset message id.", schema: { type: string } }
         - { name: untilMs, in: query, description: "Searches backward from this Unix time.", schema: { type: integer } }
+        - { name: pending, in: query, description: "Also searches the delayed and half messages, for one second.", schema: { type: boolean, default: false } }
+        - { name: whole, in: query, description: "Returns the whole bodies, except of the matches that `pending` adds.", schema: { type: boolean, default: false } }
         - $ref: "#/components/parameters/Namespace"
       responses:
         "200":
@@ -1871,6 +1875,7 @@ paths:
       summary: Removes a gray version. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/DocumentSource"
+        - { name: ifRevision, in: query, description: The revision that the gray version must have., schema: { type: integer } }
       responses:
         "200":
           description: The change is durable.
@@ -1879,6 +1884,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/documents/{group}/{document}/gray/{gray}/promote:
     parameters:
@@ -2299,6 +2305,7 @@ paths:
       summary: Lists keys as SCAN does. Requires the VIEWER or SERVICE role.
       parameters:
         - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
+        - { name: name, in: query, description: "Looks up this one key instead of scanning. Excludes `match` and `cursor`.", schema: { type: string } }
         - { name: match, in: query, description: A glob pattern., schema: { type: string, default: "*" } }
         - { name: count, in: query, description: The approximate number of keys to examine., schema: { type: integer, default: 100, maximum: 1000 } }
       responses:
@@ -2319,6 +2326,7 @@ paths:
       operationId: redisValue
       summary: Returns a key with about 100 of its elements. Requires the VIEWER or SERVICE role.
       parameters:
+        - { name: whole, in: query, description: "Truncates only after 16 MiB, instead of 64 KiB of a string or 4 KiB of an element.", schema: { type: boolean, default: false } }
         - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
       responses:
         "200":
@@ -3736,6 +3744,19 @@ paths:
     parameters:
       - { name: topic, in: path, required: true, schema: { type: string } }
       - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: retainedMessage
+      summary: Returns the retained message of one topic, with its whole payload. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RetainedMessage" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
       operationId: deleteRetainedMessage
@@ -3921,10 +3942,7 @@ paths:
           description: Success.
           content:
             application/json:
-              schema:
-                allOf:
-                  - { $ref: "#/components/schemas/Page" }
-                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Queue" } } } }
+              schema: { $ref: "#/components/schemas/QueueList" }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -4011,7 +4029,8 @@ paths:
             A substring of the payload, routing key, exchange, headers or other properties. The case of ASCII letters is ignored. The search
             covers the next 5,000 messages or 16 MiB; `looked` in the response is the number of messages scanned.
           schema: { type: string }
-        - { name: bodyBytes, in: query, description: Maximum number of bytes returned per body., schema: { type: integer, minimum: 1, maximum: 1048576, default: 1048576 } }
+        - { name: bodyBytes, in: query, description: Maximum number of bytes returned per body., schema: { type: integer, minimum: 1, maximum: 16777216, default: 1048576 } }
+        - { name: sequence, in: query, description: "Selects one message by its `sequence`, within the limits of a search.", schema: { type: integer } }
       responses:
         "200":
           description: Success.
@@ -4043,7 +4062,7 @@ paths:
     post:
       tags: [messaging]
       operationId: moveMessages
-      summary: Moves messages, in order and unchanged, to another queue of the virtual host. Each batch is a transaction. The move stops when the target is full. Requires the OPERATOR role.
+      summary: Moves messages, in order and unchanged, to another queue of the virtual host, or returns dead letters to their origins. Each batch is a transaction. The move stops when the target is full, also if it would drop its oldest messages. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Move" } } }
       responses:
@@ -5456,9 +5475,10 @@ components:
         pages: { type: integer }
     Move:
       type: object
-      required: [target]
       properties:
-        target: { type: string, description: Another queue in the same virtual host. }
+        target: { type: string, description: Another queue in the same virtual host. Required without `toOrigin`. }
+        toOrigin: { type: boolean, default: false, description: "Returns each dead letter to the queue in the latest entry of its `x-death` header, with the exchange and routing key that it had there." }
+        sequence: { type: integer, description: "Moves only the peeked message with this `sequence`." }
         limit: { type: integer, minimum: 1, maximum: 10000, default: 10000, description: "Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more." }
     NewQueue:
       type: object
@@ -6192,7 +6212,7 @@ components:
         bornHost: { type: string }
         retries: { type: integer }
         properties: { type: object, additionalProperties: { type: string } }
-        body: { type: string, description: "The first 4 KiB." }
+        body: { type: string, description: "The first 4 KiB, unless the request has `whole`." }
         encoding: { type: string, description: "`text` or `base64`." }
         bytes: { type: integer, description: "The size of the whole body." }
         state: { type: string, description: "`stored`, `delayed`, `half`, `unresolved` or `committed`." }
@@ -6212,6 +6232,7 @@ components:
       properties:
         items: { type: array, items: { $ref: "#/components/schemas/RocketMqMessage" } }
         searchedToMs: { type: integer, description: "Present if a limit stopped the search: messages up to this Unix time may be missing." }
+        pendingIncomplete: { type: boolean, description: "Present if a limit stopped the search of the delayed and half messages." }
     RocketMqTraceEvent:
       description: "An event in the life of a message."
       type: object
@@ -6285,7 +6306,7 @@ components:
         qos: { type: integer }
         expiresMs: { type: integer, description: "Unix time." }
         bytes: { type: integer, description: "The size of the whole payload." }
-        payload: { type: string, description: "Its start, of at most 256 bytes." }
+        payload: { type: string, description: "In a list, only its first 256 bytes." }
         encoding: { type: string, description: "`text` or `base64`." }
         truncated: { type: boolean }
     RetainedMessages:
@@ -6640,6 +6661,7 @@ components:
         syntax: { type: string, description: "The syntax that was checked; empty for none." }
         problem: { $ref: "#/components/schemas/SyntaxProblem" }
         diff: { $ref: "#/components/schemas/DocumentDiff" }
+        gray: { $ref: "#/components/schemas/GrayRule", description: The rule of the gray version that the draft would replace. }
     DocumentClient:
       description: A client that listens to a document.
       type: object
@@ -7025,16 +7047,18 @@ components:
         client: { type: string }
         host: { type: string }
     CommittedOffset:
-      description: The committed offset of a consumer group in one partition.
+      description: The position of a consumer group in one partition of a topic in which it has a committed offset or an assignment.
       type: object
-      required: [topic, partition, offset, end, lag, lagMs]
+      required: [topic, partition, offset, end, lag, lagMs, committed, members]
       properties:
         topic: { type: string }
         partition: { type: integer }
-        offset: { type: integer, description: The next offset that the group reads. }
+        offset: { type: integer, description: "The committed offset; without one, the start of the partition." }
         end: { type: integer }
         lag: { type: integer, description: Number of unread records. }
         lagMs: { type: integer, description: "Age of the first unread record; -1 while unknown." }
+        committed: { type: boolean }
+        members: { type: array, items: { type: string }, description: The ids of the members that hold the partition. }
     OffsetReset:
       description: A reset of the offsets of a consumer group.
       type: object
@@ -7085,11 +7109,12 @@ components:
       allOf:
         - { $ref: "#/components/schemas/ExchangeSummary" }
         - type: object
-          required: [bindingsFrom, bindingsTo]
+          required: [bindingsFrom, bindingsTo, deadLetterQueues]
           properties:
             bindingsFrom: { type: integer }
             bindingsTo: { type: integer }
             messagesDelayed: { type: integer, description: Present only for a delayed-message exchange. }
+            deadLetterQueues: { type: array, items: { type: string }, description: The first 20 of the queues whose dead letter exchange it is. }
     BindingSummary:
       description: A binding of a queue or an exchange to an exchange.
       type: object
@@ -7171,6 +7196,7 @@ components:
         operatorPolicy: { type: string }
         arguments: { type: object, description: The arguments as declared. }
         settings: { $ref: "#/components/schemas/QueueSettings", description: The effective settings from arguments and policies; limits that are not set are omitted. Present only when a single queue is requested. }
+        deadLetterProblem: { enum: [NO_EXCHANGE, NO_BINDING, NO_QUEUE], description: "Present if dead letters reach no queue: the exchange is missing, it has no binding, or the routing key for the default exchange names no queue." }
     QueueSettings:
       description: The effective settings of a queue. Those that are not set are omitted.
       type: object
@@ -7216,12 +7242,34 @@ components:
         accepted: { type: integer, description: "Number of leading messages that the queue has stored, now or earlier." }
         duplicates: { type: integer, description: Those among them that it had stored earlier. }
         stopped: { type: string, description: Why no message was accepted; otherwise empty. }
+    QueueList:
+      description: The queues of a virtual host.
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [totals, items]
+          properties:
+            totals: { $ref: "#/components/schemas/QueueTotals" }
+            items: { type: array, items: { $ref: "#/components/schemas/Queue" } }
+
+    QueueTotals:
+      description: The sums over all queues of a virtual host, whatever the filter.
+      type: object
+      required: [ready, unacked, consumers, publishRate, deliverRate]
+      properties:
+        ready: { type: integer }
+        unacked: { type: integer }
+        consumers: { type: integer }
+        publishRate: { type: number }
+        deliverRate: { type: number }
+
     Moved:
       description: The result of moving messages.
       type: object
-      required: [moved, ready, stopped]
+      required: [moved, skipped, ready, stopped]
       properties:
         moved: { type: integer }
+        skipped: { type: integer, description: "With `toOrigin`, the messages that stay: they are not dead letters, or their origin is missing, full or forbidden." }
         ready: { type: integer, description: Number of ready messages in the source queue at the start. }
         stopped: { type: string, description: Why the move stopped early; empty if it did not. }
     Messages:
@@ -7236,7 +7284,7 @@ components:
       allOf:
         - { $ref: "#/components/schemas/MessageProperties" }
         - type: object
-          required: [exchange, routingKey, redelivered, returns, bytes, payload, encoding, truncated]
+          required: [exchange, routingKey, redelivered, returns, bytes, payload, encoding, truncated, sequence]
           properties:
             exchange: { type: string }
             routingKey: { type: string }
@@ -7247,6 +7295,8 @@ components:
             encoding: { enum: [text, base64] }
             truncated: { type: boolean, description: Whether `payload` contains only the beginning of the body. }
             position: { type: integer, description: "Peek only: the position in the queue, starting at 1." }
+            sequence: { type: integer, description: Identifies the message in its queue. }
+            decoded: { type: object, description: "The entries of a JMS map message, or those of a stream message by index. Absent if the body is truncated or exceeds 16 KiB." }
     MessageProperties:
       description: The AMQP properties that are set on a message.
       type: object

@@ -6,12 +6,15 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.messaging.api.MqttAdmin;
+import io.mainstay.messaging.api.PayloadPreview;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.mqtt.state.MqttMachine.ListRequest;
+import io.mainstay.messaging.mqtt.state.RetainedStore;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,6 +48,31 @@ public record MqttAdminService(ReplicatedService<MqttMachine, BatchReply> servic
     public void listRetained(
             VhostView vhost, NameRange range, Consumer<Result<List<RetainedSummary>>> done) {
         service.read(MqttStore.GROUP, RETAINED, new ListRequest(idOf(vhost), range), done);
+    }
+
+    @Override
+    public void readRetained(
+            VhostView vhost, String topic, Consumer<Result<RetainedSummary>> done) {
+        service.read(
+                MqttStore.GROUP,
+                MqttStore.RETAINED,
+                new RetainedStore.PageRequest(idOf(vhost), topic, ""),
+                result -> done.accept(result.flatMap(page -> findRetained(page, topic))));
+    }
+
+    private static Result<RetainedSummary> findRetained(RetainedStore.Page page, String topic) {
+        for (MqttApplicationMessage message : page.messages()) {
+            if (message.topic().equals(topic)) {
+                return new Result.Applied<>(
+                        new RetainedSummary(
+                                topic,
+                                message.qos(),
+                                message.expiresMs(),
+                                new PayloadPreview(message.payload().length, message.payload())));
+            }
+        }
+        return new Result.Rejected<>(
+                Result.Kind.NOT_FOUND, "retained message '" + topic + "' not found");
     }
 
     @Override

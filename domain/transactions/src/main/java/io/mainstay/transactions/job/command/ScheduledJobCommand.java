@@ -55,4 +55,9 @@ public sealed interface ScheduledJobCommand {
     @Tag(8)
     @Since(FormatLevel.V0_5)
     record Resolve(String name, boolean runs) implements ScheduledJobCommand {}
+
+    /// Like [PutIf], but keeps the last run of the job that it replaces.
+    @Tag(9)
+    @Since(FormatLevel.V0_5)
+    record Replace(WriteCondition condition, ScheduledJob job) implements ScheduledJobCommand {}
 }

@@ -27,6 +27,8 @@ public final class ScheduledJobMachine
                 switch (command) {
                     case Put(ScheduledJob job) -> set(job);
                     case PutIf(WriteCondition condition, ScheduledJob job) -> setIf(condition, job);
+                    case ScheduledJobCommand.Replace(WriteCondition condition, ScheduledJob job) ->
+                            setIf(condition, withLastRun(job));
                     case Remove(String name) ->
                             remove(name) ? new TableReply.Done() : new TableReply.NotFound();
                     case Fired fired -> recordRun(fired);
@@ -36,6 +38,14 @@ public final class ScheduledJobMachine
                     case ScheduledJobCommand.Resolve(String name, boolean runs) ->
                             resolve(name, runs);
                 });
+    }
+
+    /// A replacement ends the hold of a restore, which is also stored as the last run.
+    private ScheduledJob withLastRun(ScheduledJob job) {
+        ScheduledJob old = find(job.name());
+        return old == null || old.lastMs() <= 0
+                ? job
+                : job.withLastRun(old.lastMs(), old.lastGid(), job.nextMs());
     }
 
     private TableReply setIf(WriteCondition condition, ScheduledJob job) {

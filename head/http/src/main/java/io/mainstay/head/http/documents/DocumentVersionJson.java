@@ -64,9 +64,7 @@ record DocumentVersionJson(
                 version.operation(),
                 version.equals(reader.find(key)) || gray.contains(version),
                 gray.size(),
-                rule == null
-                        ? null
-                        : new GrayRuleJson(rule.name(), rule.addresses(), rule.labels()),
+                rule == null ? null : GrayRuleJson.of(rule),
                 hasSecrets ? version.content().text() : null,
                 hasSecrets ? version.md5() : null,
                 hasSecrets ? metadata.encryptedDataKey() : null);

@@ -4,9 +4,12 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
+import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
+import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.NacosDefaultIdStore;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.head.http.router.BadRequestException;
@@ -75,7 +78,12 @@ final class DocumentWriteCalls {
                                                 DocumentSyntaxChecker.syntaxOf(edit.draft()),
                                                 DocumentSyntaxChecker.check(edit.draft()),
                                                 DocumentDiffJson.of(
-                                                        edit.base(), edit.draft().content())),
+                                                        edit.base(), edit.draft().content()),
+                                                edit.base() != null
+                                                                && edit.base().gray()
+                                                                        instanceof GrayRule rule
+                                                        ? GrayRuleJson.of(rule)
+                                                        : null),
                                 preview -> request.admin().respond(200, preview)));
     }
 
@@ -136,18 +144,31 @@ final class DocumentWriteCalls {
                                         + revision));
     }
 
-    static void endGray(DocumentRequest request) {
+    static void endGray(DocumentRequest request) throws BadRequestException {
         String name = request.admin().pathParam(2);
+        Long expected = request.queryRevision("ifRevision");
         request.read(
                 reader -> {
-                    if (DocumentEdit.findGray(reader, request.key(), name) == null) {
+                    Document gray = DocumentEdit.findGray(reader, request.key(), name);
+                    if (gray == null) {
                         request.respondNotFound(reader, "gray version '" + name + "' of document");
+                        return;
+                    }
+                    if (expected != null && expected < gray.revision()) {
+                        request.admin()
+                                .respondError(
+                                        409,
+                                        Result.Kind.CONFLICT.name(),
+                                        "gray version '%s' is not at the expected version: it has revision %d"
+                                                .formatted(name, gray.revision()),
+                                        "");
                         return;
                     }
                     request.documents()
                             .endGray(
                                     request.key(),
                                     name,
+                                    expected == null ? 0 : expected,
                                     request.author(),
                                     request.auditedResponder(
                                             "end of gray version "

@@ -10,24 +10,58 @@ import io.mainstay.head.http.router.ListPager;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// Lists, compares and restores the versions of the gateway's routes.
 final class RouteVersionCalls {
     private RouteVersionCalls() {}
 
-    /// A bound user sees only the versions that it created: descriptions name routes.
     static void listVersions(AdminRequest request, Gateway gateway) {
         Principal caller = request.principal();
-        List<RouteVersionJson> items =
-                gateway.versions().reversed().stream()
-                        .filter(version -> version.revision() > 0)
-                        .filter(
-                                version ->
-                                        !caller.isBound() || version.author().equals(caller.name()))
-                        .map(RouteVersionJson::of)
-                        .toList();
-        ListPager.of(RouteVersionJson.class, RouteVersionJson::what).respond(request, items);
+        List<PlanVersion> versions = gateway.versions();
+        GatewayCalls.offLoop(
+                request,
+                () -> summarize(versions, caller),
+                items ->
+                        ListPager.of(RouteVersionJson.class, RouteVersionJson::what)
+                                .respond(request, items));
+    }
+
+    private static List<RouteVersionJson> summarize(List<PlanVersion> versions, Principal caller) {
+        List<RouteVersionJson> items = new ArrayList<>();
+        for (int i = versions.size() - 1; i >= 0 && versions.get(i).revision() > 0; i--) {
+            if (!caller.isBound()) {
+                items.add(RouteVersionJson.of(versions.get(i)));
+            } else if (forBoundUser(versions.get(Math.max(0, i - 1)), versions.get(i), caller)
+                    instanceof RouteVersionJson visible) {
+                items.add(visible);
+            }
+        }
+        return items;
+    }
+
+    /// Returns `null` unless the user created the version, or it changed the user's routes. Another user's
+    /// description is replaced, because it may name any route.
+    private static @Nullable RouteVersionJson forBoundUser(
+            PlanVersion previous, PlanVersion version, Principal caller) {
+        RouteScope scope = new RouteScope(caller, null);
+        String description = version.description();
+        if (!version.author().equals(caller.name())) {
+            List<RouteDiffJson> changes =
+                    new RouteDiffer(scope).compare(previous.plan(), version.plan());
+            if (changes.isEmpty()) {
+                return null;
+            }
+            description =
+                    changes.size() == 1 ? changes.getFirst().name() : changes.size() + " changes";
+        }
+        return new RouteVersionJson(
+                version.revision(),
+                version.atMs(),
+                version.author(),
+                description,
+                scope.narrow(version.plan()).routes().size());
     }
 
     static @Nullable PlanVersion find(List<PlanVersion> versions, long revision) {

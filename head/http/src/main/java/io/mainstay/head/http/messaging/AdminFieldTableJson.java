@@ -1,6 +1,8 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.head.http.router.AdminJson;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
 import io.mainstay.messaging.message.PlainValues;
@@ -28,6 +30,22 @@ final class AdminFieldTableJson {
     static Map<String, @Nullable Object> toJson(FieldTable table) {
         return PlainValues.of(table, null);
     }
+
+    /// Returns whether reading the JSON of a table gives `parsed`.
+    static boolean isListedAs(FieldTable table, FieldTable parsed) {
+        try {
+            return fromJson(
+                            JsonRequestBody.parse(
+                                            AdminJson.serialize(new Wrapper(toJson(table)))
+                                                    .getBytes(StandardCharsets.UTF_8))
+                                    .object("table"))
+                    .equals(parsed);
+        } catch (BadRequestException unrepresentable) {
+            return false;
+        }
+    }
+
+    private record Wrapper(Map<String, @Nullable Object> table) {}
 
     static FieldTable fromJson(ObjectNode object) throws BadRequestException {
         return fromJson(object, 1);

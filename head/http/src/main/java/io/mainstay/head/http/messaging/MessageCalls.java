@@ -4,9 +4,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
-import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.JsonRequestBody;
-import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
@@ -15,7 +13,6 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TailQueues;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.client.RequestClient;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
@@ -31,7 +28,6 @@ import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /// Publishes (`publish`), peeks at or dequeues (`queues/{queue}/messages`) and moves
@@ -45,16 +41,6 @@ final class MessageCalls {
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_SHORT_STRING_BYTES = 255;
     private static final int MAX_PEEKED = 100;
-
-    /// Max body bytes read for one response. At this limit the response has fewer messages than
-    /// requested.
-    private static final long MAX_PEEKED_BYTES = 16L << 20;
-
-    /// Max messages that a search scans, starting at the head of the queue.
-    private static final int MAX_SEARCHED = 5_000;
-
-    /// Max messages per move. The client repeats the request to move more.
-    private static final int MAX_MOVED = 10_000;
 
     private MessageCalls() {}
 
@@ -92,7 +78,7 @@ final class MessageCalls {
                         "/api/v1/messaging/queues/{queue}/move",
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(MovedJson.class),
-                        ifReadable(MessageCalls::move)));
+                        ifReadable(MoveCall::start)));
     }
 
     private static MessagingCallSupport.VhostHandler ifReadable(
@@ -124,20 +110,18 @@ final class MessageCalls {
     private static void peek(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
         int count = request.query("count", 1, MAX_PEEKED);
-        int bodyBytes = request.query("bodyBytes", MAX_BODY_BYTES, MAX_BODY_BYTES);
-        String find = request.query("find", "");
+        int bodyBytes = request.query("bodyBytes", MAX_BODY_BYTES, MessageSearch.MAX_PEEKED_BYTES);
+        MessageSearch search = MessageSearch.of(request);
         QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
             AdminAuditLog.log(request.principal(), "peek at queue " + queue.name(), "started");
             MessagingCallSupport.client(request, messaging)
                     .peek(
                             queue,
-                            find.isEmpty() ? count : MAX_SEARCHED,
-                            MAX_PEEKED_BYTES,
+                            search.matchesAll() ? count : MessageSearch.MAX_SEARCHED,
+                            MessageSearch.MAX_PEEKED_BYTES,
                             messages -> {
-                                request.respond(
-                                        200,
-                                        MessageSearch.search(messages, find, count, bodyBytes));
+                                request.respond(200, search.search(messages, count, bodyBytes));
                             },
                             rejected -> {
                                 MessagingCallSupport.respondRejected(
@@ -154,72 +138,6 @@ final class MessageCalls {
             MessageDequeuer.start(
                     request, MessagingCallSupport.client(request, messaging), queue, count);
         }
-    }
-
-    private record MoveMessagesBody(
-            String target,
-            @Range(min = 1, max = MAX_MOVED) @Default(number = MAX_MOVED) int limit) {}
-
-    private static void move(AdminRequest request, Messaging messaging, VhostView vhost) {
-        if (!BoundUserVhostGuard.of(request, messaging)
-                .authorize(vhost.name(), Operation.WRITE, "")) {
-            return;
-        }
-        request.readBody(
-                MessagingCallSupport.BODY_BYTES,
-                MoveMessagesBody.class,
-                body -> {
-                    String to = body.target();
-                    if (to.equals(request.pathParam(0))) {
-                        throw new BadRequestException(
-                                "target",
-                                "the target is the same as the source queue",
-                                "another queue");
-                    }
-
-                    QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
-                    QueueView target =
-                            source == null
-                                    ? null
-                                    : MessagingCallSupport.findNonExclusiveQueue(
-                                            request, vhost, to);
-                    if (source != null
-                            && target != null
-                            && VhostPermissionGuard.authorizeTargets(
-                                    request, messaging, List.of(target))) {
-                        move(request, messaging, source, target, body.limit());
-                    }
-                });
-    }
-
-    private static void move(
-            AdminRequest request,
-            Messaging messaging,
-            QueueView source,
-            QueueView target,
-            int limit) {
-        Consumer<RequestClient.Moved> respond =
-                result -> {
-                    String stop = result.stopReason();
-                    AdminAuditLog.log(
-                            request.principal(),
-                            "moving messages from queue %s to %s"
-                                    .formatted(source.name(), target.name()),
-                            result.moved()
-                                    + " moved"
-                                    + (stop.isEmpty() ? "" : ", then stopped: " + stop));
-                    request.respond(200, new MovedJson(result.moved(), result.ready(), stop));
-                };
-        MessagingCallSupport.client(request, messaging)
-                .move(
-                        source,
-                        target,
-                        limit,
-                        request.http().response()::closed,
-                        respond,
-                        rejected ->
-                                MessagingCallSupport.respondRejected(
-                                        request, rejected.reason(), rejected.message()));
     }
 
     private static void publish(AdminRequest request, Messaging messaging, VhostView vhost) {

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -7,28 +9,60 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Finds messages that contain a string in their body, routing key, exchange, headers or other
 /// properties. The match is case-insensitive for ASCII letters and exact for all other characters.
 final class MessageSearch {
 
-    private MessageSearch() {}
+    /// Max messages that a search scans, starting at the head of the queue.
+    static final int MAX_SEARCHED = 5_000;
+
+    /// Max body bytes read for one response. At this limit the response has fewer messages than
+    /// requested.
+    static final int MAX_PEEKED_BYTES = 16 << 20;
+
+    /// In lower case. If it is empty, every message matches.
+    private final byte[] needle;
+
+    /// Selects one message; negative for all.
+    private final long sequence;
+
+    private MessageSearch(String query, long sequence) {
+        this.needle = query.getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < needle.length; i++) {
+            needle[i] = toLowerAscii(needle[i]);
+        }
+        this.sequence = sequence;
+    }
+
+    static MessageSearch of(AdminRequest request) throws BadRequestException {
+        String sequence = request.query("sequence", "");
+        if (!sequence.matches("\\d{0,18}")) {
+            throw new BadRequestException(
+                    "sequence",
+                    "sequence has an invalid value: '" + sequence + "'",
+                    "the sequence of a peeked message");
+        }
+        return new MessageSearch(
+                request.query("find", ""), sequence.isEmpty() ? -1 : Long.parseLong(sequence));
+    }
+
+    boolean matchesAll() {
+        return needle.length == 0 && sequence < 0;
+    }
 
     /// Returns the response: the matching `items`, and the number of messages scanned as `looked`.
     ///
     /// @param messages the messages at the head of a queue
-    /// @param query the string to find; if empty, every message matches
     /// @param count the max number of results
-    static MessagesJson search(List<Delivery> messages, String query, int count, int bodyBytes) {
-        byte[] needle = query.getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < needle.length; i++) {
-            needle[i] = toLowerAscii(needle[i]);
-        }
+    MessagesJson search(List<Delivery> messages, int count, int bodyBytes) {
         List<QueuedMessageJson> items = new ArrayList<>();
         int scanned = 0;
         while (scanned < messages.size() && items.size() < count) {
             Delivery delivery = messages.get(scanned++);
-            if (contains(delivery.message(), needle)) {
+            if ((sequence < 0 || sequence == delivery.sequence())
+                    && contains(delivery.message(), needle)) {
                 items.add(QueuedMessageJson.of(delivery, bodyBytes, scanned));
             }
         }
@@ -40,7 +74,16 @@ final class MessageSearch {
                 || contains(message.body(), needle)
                 || contains(utf8(message.routingKey()), needle)
                 || contains(utf8(message.exchange()), needle)
-                || contains(message.properties(), needle);
+                || contains(message.properties(), needle)
+                || contains(headerValues(message), needle);
+    }
+
+    /// Numbers are stored in binary, so they match only as text.
+    private static ByteBuffer headerValues(StoredMessage message) {
+        return utf8(
+                AdminFieldTableJson.toJson(message.decodeProperties().headers()).values().stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining("\0")));
     }
 
     private static ByteBuffer utf8(String text) {

@@ -45,6 +45,12 @@ record MqttCalls(Supplier<MqttAdmin> mqtt) {
                         ResponseType.of(RetainedMessagesJson.class),
                         this::listRetained),
                 support.vhostRoute(
+                        HttpMethod.GET,
+                        RETAINED + "/{topic}",
+                        MessagingCallSupport.OPERATE,
+                        ResponseType.of(RetainedMessageJson.class),
+                        this::showRetained),
+                support.vhostRoute(
                         HttpMethod.DELETE,
                         RETAINED + "/{topic}",
                         MessagingCallSupport.OPERATE,
@@ -95,6 +101,18 @@ record MqttCalls(Supplier<MqttAdmin> mqtt) {
                         vhost,
                         rangeOf(request, page),
                         request.onLoop(result -> request.respondTo(result, respond)));
+    }
+
+    private void showRetained(AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (VhostPermissionGuard.authorizeAllMessages(request, messaging, vhost)) {
+            Consumer<MqttAdmin.RetainedSummary> respond =
+                    message -> request.respond(200, RetainedMessageJson.of(message));
+            mqtt.get()
+                    .readRetained(
+                            vhost,
+                            request.pathParam(0),
+                            request.onLoop(result -> request.respondTo(result, respond)));
+        }
     }
 
     private void deleteSession(AdminRequest request, Messaging messaging, VhostView vhost) {

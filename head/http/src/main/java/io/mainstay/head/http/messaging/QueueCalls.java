@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /// `/api/v1/messaging/queues`: lists, declares, purges and deletes queues.
 final class QueueCalls {
@@ -50,7 +51,7 @@ final class QueueCalls {
                         HttpMethod.GET,
                         QUEUES,
                         MessagingCallSupport.MONITOR,
-                        ResponseType.pageOf(QueueJson.class),
+                        ResponseType.of(QueueListJson.class),
                         this::list),
                 support.vhostRoute(
                         HttpMethod.GET,
@@ -93,15 +94,34 @@ final class QueueCalls {
 
     private void list(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        new ListPager<QueueSnapshot, QueueJson>(
+        List<QueueSnapshot> all =
+                vhost.queues().stream().map(queue -> QueueSnapshot.of(queue, messaging)).toList();
+        var pager =
+                new ListPager<QueueSnapshot, QueueJson>(
                         snapshot -> snapshot.view.name(),
                         comparators(),
-                        snapshot -> toJson(snapshot, null))
-                .respond(
-                        request,
-                        vhost.queues().stream()
-                                .map(queue -> QueueSnapshot.of(queue, messaging))
-                                .toList());
+                        snapshot -> toJson(snapshot, vhost, null));
+        request.respond(200, new QueueListJson(totalsOf(vhost, all), pager.page(request, all)));
+    }
+
+    /// The sum of a counter falls when a queue is deleted.
+    private QueueTotalsJson totalsOf(VhostView vhost, List<QueueSnapshot> all) {
+        return new QueueTotalsJson(
+                sum(all, QueueStats::ready),
+                sum(all, QueueStats::unacked),
+                sum(all, QueueStats::consumers),
+                Math.max(
+                        0,
+                        rates.rate(
+                                "published in " + vhost.name(), sum(all, QueueStats::published))),
+                Math.max(
+                        0,
+                        rates.rate(
+                                "delivered in " + vhost.name(), sum(all, QueueStats::delivered))));
+    }
+
+    private static long sum(List<QueueSnapshot> all, ToLongFunction<QueueStats> value) {
+        return all.stream().map(QueueSnapshot::stats).mapToLong(value).sum();
     }
 
     private Map<String, Comparator<QueueSnapshot>> comparators() {
@@ -136,11 +156,13 @@ final class QueueCalls {
                     200,
                     toJson(
                             QueueSnapshot.of(queue, messaging),
+                            vhost,
                             QueueSettingsJson.of(queue.settings())));
         }
     }
 
-    private QueueJson toJson(QueueSnapshot snapshot, @Nullable QueueSettingsJson settings) {
+    private QueueJson toJson(
+            QueueSnapshot snapshot, VhostView vhost, @Nullable QueueSettingsJson settings) {
         QueueView queue = snapshot.view;
         QueueStats stats = snapshot.stats;
         return new QueueJson(
@@ -168,7 +190,8 @@ final class QueueCalls {
                 queue.policy(),
                 queue.operatorPolicy(),
                 AdminFieldTableJson.toJson(queue.arguments()),
-                settings);
+                settings,
+                DeadLetterProblem.of(queue, vhost));
     }
 
     private record QueueBody(

@@ -35,4 +35,5 @@ record QueueJson(
         String policy,
         String operatorPolicy,
         Map<String, @Nullable Object> arguments,
-        @Nullable QueueSettingsJson settings) {}
+        @Nullable QueueSettingsJson settings,
+        @Nullable DeadLetterProblem deadLetterProblem) {}

@@ -4,13 +4,23 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 import io.mainstay.head.http.router.PayloadText;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.message.BodyType;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.message.StructuredBody;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// A message of a queue.
+///
+/// @param decoded the entries of a JMS map or stream message, unless the body is truncated
 record QueuedMessageJson(
         String exchange,
         String routingKey,
@@ -21,7 +31,12 @@ record QueuedMessageJson(
         String payload,
         String encoding,
         boolean truncated,
-        @Nullable Integer position) {
+        @Nullable Integer position,
+        long sequence,
+        @Nullable Map<String, @Nullable Object> decoded) {
+
+    /// A decoded value takes many times the heap of its encoding, and a response has up to 100 messages.
+    private static final int MAX_DECODED_BYTES = 16 << 10;
 
     static QueuedMessageJson of(Delivery delivery, int maxBodyBytes, @Nullable Integer position) {
         StoredMessage message = delivery.message();
@@ -31,16 +46,46 @@ record QueuedMessageJson(
             body.limit(body.position() + maxBodyBytes);
         }
         String text = PayloadText.decodeUtf8(body.duplicate(), truncated);
+        MessageProperties properties = message.decodeProperties();
+        Map<String, @Nullable Object> decoded = truncated ? null : decode(properties, body);
         return new QueuedMessageJson(
                 message.exchange(),
                 message.routingKey(),
                 delivery.redelivered(),
                 delivery.returns(),
                 message.bodyBytes(),
-                MessagePropertiesJson.of(message.decodeProperties()),
+                MessagePropertiesJson.of(properties),
                 text == null ? PayloadText.base64(body) : text,
                 text == null ? "base64" : "text",
                 truncated,
-                position);
+                position,
+                delivery.sequence(),
+                decoded);
+    }
+
+    /// The keys of a stream message's entries are their indexes.
+    private static @Nullable Map<String, @Nullable Object> decode(
+            MessageProperties properties, ByteBuffer body) {
+        BodyType type =
+                BodyType.of(
+                        properties.has(Property.CONTENT_TYPE)
+                                ? properties.text(Property.CONTENT_TYPE)
+                                : null);
+        if ((type != BodyType.MAP && type != BodyType.STREAM)
+                || body.remaining() > MAX_DECODED_BYTES) {
+            return null;
+        }
+        Map<String, Object> entries = new LinkedHashMap<>();
+        try {
+            if (type == BodyType.MAP) {
+                entries.putAll(StructuredBody.decodeMap(body));
+            } else {
+                StructuredBody.decodeList(body)
+                        .forEach(value -> entries.put(Integer.toString(entries.size()), value));
+            }
+        } catch (FieldTableException malformed) {
+            return null;
+        }
+        return AdminFieldTableJson.toJson(new FieldTable(entries));
     }
 }

@@ -20,6 +20,7 @@ import io.mainstay.messaging.api.TopologyVersions;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTable;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -391,9 +392,38 @@ final class TopologyCalls {
                         ? new TopologyChange.Bind(
                                 vhost.name(), source, destination, toExchange, key, arguments)
                         : new TopologyChange.Unbind(
-                                vhost.name(), source, destination, toExchange, key, arguments),
+                                vhost.name(),
+                                source,
+                                destination,
+                                toExchange,
+                                key,
+                                storedArguments(
+                                        vhost.bindingsTo(destination, toExchange),
+                                        source,
+                                        key,
+                                        arguments)),
                 "%s of '%s' to exchange '%s' with routing key '%s'"
                         .formatted(bind ? "binding" : "unbinding", destination, source, key));
+    }
+
+    /// Returns the arguments of the binding that is listed with the given ones. JSON has one kind of
+    /// integer and no bytes or timestamps, but the types are a part of a binding's identity.
+    private static FieldTable storedArguments(
+            List<BindingView> bindings, String source, String key, FieldTable given) {
+        List<FieldTable> candidates =
+                bindings.stream()
+                        .filter(
+                                each ->
+                                        each.source().equals(source)
+                                                && each.routingKey().equals(key))
+                        .map(BindingView::arguments)
+                        .toList();
+        return candidates.contains(given)
+                ? given
+                : candidates.stream()
+                        .filter(stored -> AdminFieldTableJson.isListedAs(stored, given))
+                        .findFirst()
+                        .orElse(given);
     }
 
     private static void putPolicy(AdminRequest request, Messaging messaging, VhostView vhost) {

@@ -67,6 +67,20 @@ final class VhostPermissionGuard {
                 .allMatch(queue -> authorizeTopic(request, guard.findForTarget(queue)));
     }
 
+    /// Like [#authorizeTargets], but sends no response.
+    static boolean isAllowedTarget(AdminRequest request, Messaging messaging, QueueView queue) {
+        TopicStreamGuard.Topic topic =
+                new TopicStreamGuard(
+                                messaging.topology().view(),
+                                Authorizer.topicWriter(request.principal()))
+                        .findForTarget(queue);
+        return topic == null
+                || Authorizer.isAllowed(
+                        request.principal(),
+                        Action.WRITE,
+                        new Resource(ResourceType.TOPIC, topic.namespace(), topic.name()));
+    }
+
     static boolean authorizeTopic(AdminRequest request, TopicStreamGuard.@Nullable Topic topic) {
         return topic == null
                 || request.authorize(

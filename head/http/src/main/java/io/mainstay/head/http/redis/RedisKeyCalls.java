@@ -31,6 +31,18 @@ final class RedisKeyCalls {
 
     static void list(KeyspaceAdminCall call) throws BadRequestException {
         AdminRequest request = call.request();
+        if (request.http().params().contains("name")) {
+            if (request.http().params().contains("match")
+                    || request.http().params().contains("cursor")) {
+                throw new BadRequestException(
+                        "name", "name cannot be combined with match or cursor", "");
+            }
+            describe(
+                    call,
+                    List.of(key(request)),
+                    keys -> request.respond(200, new RedisKeysJson(keys, null)));
+            return;
+        }
         byte[][] scan =
                 command(
                         "SCAN",
@@ -55,6 +67,7 @@ final class RedisKeyCalls {
     static void show(KeyspaceAdminCall call) throws BadRequestException {
         byte[] key = key(call.request());
         String cursor = call.request().query("cursor", "0");
+        boolean isWhole = call.request().queryFlag("whole");
         describe(
                 call,
                 List.of(key),
@@ -62,7 +75,7 @@ final class RedisKeyCalls {
                     if (found.isEmpty()) {
                         respondNotFound(call);
                     } else {
-                        showValue(call, new RedisValuePage(key, found.getFirst(), cursor));
+                        showValue(call, new RedisValuePage(key, found.getFirst(), cursor, isWhole));
                     }
                 });
     }

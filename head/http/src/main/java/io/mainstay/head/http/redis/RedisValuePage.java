@@ -16,11 +16,17 @@ import java.util.List;
 /// Reads one page of a value of any type.
 ///
 /// @param cursor a scan cursor, an index or a stream's entry id; `0` for the first page
-record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
+/// @param isWhole raises the limits of a string and of the page's elements together to [#MAX_WHOLE_BYTES]
+record RedisValuePage(byte[] name, RedisKeyJson key, String cursor, boolean isWhole) {
 
     private static final int SIZE = 100;
     private static final int MAX_STRING_BYTES = 64 << 10;
     private static final int MAX_ELEMENT_BYTES = 4 << 10;
+    private static final int MAX_WHOLE_BYTES = 16 << 20;
+
+    private int maxStringBytes() {
+        return isWhole ? MAX_WHOLE_BYTES : MAX_STRING_BYTES;
+    }
 
     /// Returns the commands for the value's length and for the page.
     ///
@@ -30,7 +36,7 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
             case "string" ->
                     List.of(
                             command("STRLEN", name),
-                            command("GETRANGE", name, 0, MAX_STRING_BYTES));
+                            command("GETRANGE", name, 0, maxStringBytes()));
             case "hash" ->
                     List.of(command("HLEN", name), command("HSCAN", name, cursor, "COUNT", SIZE));
             case "set" ->
@@ -61,8 +67,8 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
                             List.of(
                                     new RedisElementJson(
                                             "",
-                                            ByteText.encode(bytes(page), MAX_STRING_BYTES),
-                                            length > MAX_STRING_BYTES)),
+                                            ByteText.encode(bytes(page), maxStringBytes()),
+                                            length > maxStringBytes())),
                             null);
             case "hash", "set" ->
                     new RedisValueJson(
@@ -90,30 +96,36 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
 
     private List<RedisElementJson> elements(List<Reply> replies) {
         List<RedisElementJson> elements = new ArrayList<>();
+        long leftBytes = isWhole ? MAX_WHOLE_BYTES : 0;
         for (Iterator<Reply> rest = replies.iterator(); rest.hasNext(); ) {
             Reply first = rest.next();
-            elements.add(
+            int max = (int) Math.max(MAX_ELEMENT_BYTES, leftBytes);
+            RedisElementJson element =
                     switch (key.type()) {
-                        case "hash" -> element(bytes(first), bytes(rest.next()));
-                        case "set" -> element(new byte[0], bytes(first));
+                        case "hash" -> element(bytes(first), bytes(rest.next()), max);
+                        case "set" -> element(new byte[0], bytes(first), max);
                         case "list" ->
                                 element(
                                         Bytes.latin1(Long.toString(start() + elements.size())),
-                                        bytes(first));
-                        case "zset" -> element(bytes(rest.next()), bytes(first));
+                                        bytes(first),
+                                        max);
+                        case "zset" -> element(bytes(rest.next()), bytes(first), max);
                         default ->
                                 element(
                                         bytes(items(first).getFirst()),
-                                        fields(items(items(first).getLast())));
-                    });
+                                        fields(items(items(first).getLast()), max),
+                                        max);
+                    };
+            elements.add(element);
+            leftBytes -= element.label().length() + element.value().length();
         }
         return elements;
     }
 
     /// Joins a stream entry as `field=value field=value`.
-    private static byte[] fields(List<Reply> parts) {
+    private static byte[] fields(List<Reply> parts, int maxBytes) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
-        for (int i = 0; i < parts.size() && joined.size() <= MAX_ELEMENT_BYTES; i++) {
+        for (int i = 0; i < parts.size() && joined.size() <= maxBytes; i++) {
             if (i > 0) {
                 joined.write(i % 2 == 0 ? ' ' : '=');
             }
@@ -122,10 +134,10 @@ record RedisValuePage(byte[] name, RedisKeyJson key, String cursor) {
         return joined.toByteArray();
     }
 
-    private static RedisElementJson element(byte[] label, byte[] value) {
+    private static RedisElementJson element(byte[] label, byte[] value, int maxBytes) {
         return new RedisElementJson(
-                ByteText.encode(label, MAX_ELEMENT_BYTES),
-                ByteText.encode(value, MAX_ELEMENT_BYTES),
-                Math.max(label.length, value.length) > MAX_ELEMENT_BYTES);
+                ByteText.encode(label, maxBytes),
+                ByteText.encode(value, maxBytes),
+                Math.max(label.length, value.length) > maxBytes);
     }
 }

@@ -10,7 +10,7 @@ import io.mainstay.topics.api.GroupLag;
 record RocketMqQueueJson(String topic, int queue, long offset, long end, long lag, long lagMs) {
 
     static RocketMqQueueJson of(GroupLag.Partition queue) {
-        ConsumerGroupAdmin.GroupOffset at = queue.committed();
+        ConsumerGroupAdmin.GroupOffset at = queue.position();
         return new RocketMqQueueJson(
                 RocketMqNames.clientTopic(at.topic()),
                 at.partition(),

@@ -34,8 +34,10 @@ public final class RocketMqRoutes {
     private static final int MAX_RESENT = 1_000;
     private static final int MAX_METADATA_BYTES = 4 << 20;
 
-    /// Below the console's timeout for reads.
+    /// Together with the next, below the console's timeout for reads.
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration PENDING_SEARCH_TIMEOUT = Duration.ofSeconds(1);
 
     private final RocketMqRequestRunner runner;
 
@@ -237,17 +239,24 @@ public final class RocketMqRoutes {
                     "untilMs", "untilMs is invalid", "Unix time in milliseconds");
         }
         long endMs = until.isEmpty() ? Long.MAX_VALUE : Long.parseLong(until);
+        boolean isWhole = request.queryFlag("whole");
+        boolean searchesPending = request.queryFlag("pending");
+        String topic = request.pathParam(0);
         runner.run(
                 request,
-                admin ->
-                        RocketMqMatchesJson.of(
-                                new MessageLookup(admin, SEARCH_TIMEOUT)
-                                        .find(
-                                                request.pathParam(0),
-                                                key,
-                                                0,
-                                                endMs,
-                                                MessageLookup.MAX_MESSAGES)));
+                admin -> {
+                    // In this order, because a message that is released meanwhile must not be
+                    // missed.
+                    PendingMessages.Matches pending =
+                            searchesPending
+                                    ? new PendingMessages(admin)
+                                            .find(topic, key, PENDING_SEARCH_TIMEOUT)
+                                    : new PendingMessages.Matches(List.of(), true);
+                    MessageLookup.Result stored =
+                            new MessageLookup(admin, SEARCH_TIMEOUT)
+                                    .find(topic, key, 0, endMs, MessageLookup.MAX_MESSAGES);
+                    return RocketMqMatchesJson.of(pending, stored, isWhole);
+                });
     }
 
     private void trace(AdminRequest request) {

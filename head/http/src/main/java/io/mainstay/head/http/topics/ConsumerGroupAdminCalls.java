@@ -111,7 +111,7 @@ final class ConsumerGroupAdminCalls {
                 request.onLoop(all -> pager.respond(request, all)));
     }
 
-    /// @param topic selects the groups with an offset in it, and their lag in it; empty for all
+    /// @param topic selects the groups that consume it, and their lag in it; empty for all
     private static List<ConsumerGroupJson> withLag(
             List<ConsumerGroupAdmin.Group> groups, List<GroupLag> lags, String topic) {
         Map<String, GroupLag> byName = new HashMap<>();

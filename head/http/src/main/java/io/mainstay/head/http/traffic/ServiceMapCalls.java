@@ -17,6 +17,7 @@ import io.mainstay.registry.api.ReadScope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
+import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.vertx.core.Context;
@@ -65,7 +66,10 @@ record ServiceMapCalls(AdminContext context) {
     }
 
     private record Inputs(
-            Reports<FlowReport> flows, List<ClientConnection> connections, List<Details> groups) {}
+            Reports<FlowReport> flows,
+            List<ClientConnection> connections,
+            List<Details> groups,
+            List<GroupLag> lags) {}
 
     private static final class MapRequest {
         private final AdminContext context;
@@ -103,8 +107,21 @@ record ServiceMapCalls(AdminContext context) {
                     topics == null
                             ? CompletableFuture.completedFuture(List.of())
                             : readGroups(topics.groups().admin());
-            return CompletableFuture.allOf(flows, connections, groups)
-                    .thenApply(_ -> new Inputs(flows.join(), connections.join(), groups.join()));
+            CompletableFuture<List<GroupLag>> lags = groups.thenCompose(this::measure);
+            return CompletableFuture.allOf(flows, connections, lags)
+                    .thenApply(
+                            _ ->
+                                    new Inputs(
+                                            flows.join(),
+                                            connections.join(),
+                                            groups.join(),
+                                            lags.join()));
+        }
+
+        private CompletableFuture<List<GroupLag>> measure(List<Details> groups) {
+            return topics == null
+                    ? CompletableFuture.completedFuture(List.of())
+                    : orWarn(topics.lag().inRecords(groups));
         }
 
         private List<ClientConnection> warnIfIncomplete(Listing listing) {
@@ -184,7 +201,7 @@ record ServiceMapCalls(AdminContext context) {
             if (topics != null) {
                 var existing = topics.store().topics();
                 new TopicEdgeMapper(graph, matcher, name -> existing.topic(name) != null)
-                        .addAll(flows, inputs.groups);
+                        .addAll(flows, inputs.groups, inputs.lags);
             }
             warnings.addAll(inputs.flows.warnings());
             return graph.select(namespace, search, limit, warnings.stream().sorted().toList());

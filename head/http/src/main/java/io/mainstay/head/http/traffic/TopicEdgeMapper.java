@@ -5,8 +5,10 @@ import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.base.traffic.FlowReport;
 import io.mainstay.head.http.traffic.MapVertexJson.Kind;
 import io.mainstay.head.http.traffic.ServiceGraph.End;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
+import io.mainstay.topics.api.GroupLag;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,8 +20,8 @@ import java.util.function.Predicate;
 
 /// Adds topics to a service map, with their producers, consumer groups and consumers.
 ///
-/// A fetch request names no group. Its records count for a group only if that is the one group with
-/// offsets in the topic that has a member with the same client id and host.
+/// A fetch request names no group. Its records count for a group only if that is the one group that
+/// consumes the topic and has a member with the same client id and host.
 final class TopicEdgeMapper {
 
     private record Client(String id, String host) {}
@@ -38,8 +40,10 @@ final class TopicEdgeMapper {
         this.topicExists = topicExists;
     }
 
-    void addAll(List<FlowReport> flows, List<Details> groups) {
-        groups.forEach(this::addGroup);
+    void addAll(List<FlowReport> flows, List<Details> groups, List<GroupLag> lags) {
+        Map<String, GroupLag> byName = new HashMap<>();
+        lags.forEach(lag -> byName.put(lag.name(), lag));
+        groups.forEach(group -> addGroup(group, byName.get(group.name())));
         Map<Client, Set<String>> users = new HashMap<>();
         for (FlowReport flow : flows) {
             FlowKey key = flow.key();
@@ -57,13 +61,14 @@ final class TopicEdgeMapper {
                         addMember(client, users.getOrDefault(client, Set.of()), joined));
     }
 
-    private void addGroup(Details details) {
+    /// @param measured `null` if the group's assignments or partitions were unavailable
+    private void addGroup(Details details, @Nullable GroupLag measured) {
         Map<String, Long> lags = new HashMap<>();
-        for (ConsumerGroupAdmin.GroupOffset offset : details.offsets()) {
-            if (topicExists.test(offset.topic())) {
-                lags.merge(offset.topic(), offset.lag(), (a, b) -> a < 0 || b < 0 ? -1 : a + b);
-            }
+        details.offsets().forEach(offset -> lags.put(offset.topic(), GroupLag.UNKNOWN));
+        if (measured != null) {
+            measured.byTopic().forEach((topic, lag) -> lags.put(topic, lag.records()));
         }
+        lags.keySet().removeIf(topicExists.negate());
         Group group =
                 new Group(End.of(MapVertexJson.of(Kind.CONSUMER_GROUP, details.name())), lags);
         lags.forEach(

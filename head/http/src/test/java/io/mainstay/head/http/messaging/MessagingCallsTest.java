@@ -264,10 +264,10 @@ class MessagingCallsTest {
                         call("POST", "queues/dead/move", "{\"target\":\"orders\",\"limit\":3}")
                                 .json()
                                 .toString())
-                .isEqualTo("{\"moved\":3,\"ready\":7,\"stopped\":\"\"}");
+                .isEqualTo("{\"moved\":3,\"skipped\":0,\"ready\":7,\"stopped\":\"\"}");
         assertThat(payloads("orders")).containsExactly("m0", "m1", "m2");
         assertThat(call("POST", "queues/dead/move", "{\"target\":\"orders\"}").json().toString())
-                .isEqualTo("{\"moved\":4,\"ready\":4,\"stopped\":\"\"}");
+                .isEqualTo("{\"moved\":4,\"skipped\":0,\"ready\":4,\"stopped\":\"\"}");
         assertThat(payloads("orders")).containsExactly("m0", "m1", "m2", "m3", "m4", "m5", "m6");
         assertThat(payloads("dead")).isEmpty();
 
@@ -277,6 +277,95 @@ class MessagingCallsTest {
                 .isEqualTo("no-queue");
         assertThat(call("POST", "queues/none/move", "{\"target\":\"dead\"}").code())
                 .isEqualTo("no-queue");
+    }
+
+    private void publishDeadLetter(String origin, String payload) throws Exception {
+        String death =
+                "{'queue':'%s','count':1,'reason':'rejected','exchange':'amq.topic','routing-keys':['key.%s']}"
+                        .formatted(origin, payload);
+        call(
+                "POST",
+                "publish",
+                "{'routingKey':'dead','payload':'%s','headers':{'x-death':[%s]}}"
+                        .formatted(payload, death)
+                        .replace('\'', '"'));
+    }
+
+    @Test
+    void deadLettersReturnToTheirOriginsAndTheRestStaysUnmarked() throws Exception {
+        call("PUT", "queues/dead", "");
+        call("PUT", "queues/orders", "");
+        call("PUT", "queues/small", "{\"arguments\":{\"x-max-length\":1}}");
+        publish("dead", "plain");
+        publishDeadLetter("small", "s1");
+        publishDeadLetter("orders", "o1");
+        publishDeadLetter("deleted", "d1");
+        publishDeadLetter("small", "s2");
+        publishDeadLetter("orders", "o2");
+
+        assertThat(call("POST", "queues/dead/move", "{\"toOrigin\":true}").json().toString())
+                .isEqualTo("{\"moved\":3,\"skipped\":3,\"ready\":6,\"stopped\":\"\"}");
+        var returned = call("GET", "queues/orders/messages?count=10", "").json();
+        assertThat(returned.findValuesAsString("routingKey")).containsExactly("key.o1", "key.o2");
+        assertThat(returned.at("/items/0/exchange").asString()).isEqualTo("amq.topic");
+        assertThat(payloads("small")).containsExactly("s1");
+        assertThat(payloads("dead")).containsExactly("plain", "d1", "s2");
+        assertThat(
+                        call("GET", "queues/dead/messages?count=10", "")
+                                .json()
+                                .findValuesAsString("redelivered"))
+                .containsOnly("false");
+        assertThat(
+                        call(
+                                        "POST",
+                                        "queues/dead/move",
+                                        "{\"toOrigin\":true,\"target\":\"orders\"}")
+                                .code())
+                .isEqualTo("target");
+    }
+
+    @Test
+    void oneMessageIsMovedByItsSequence() throws Exception {
+        call("PUT", "queues/dead", "{\"arguments\":{\"x-queue-type\":\"quorum\"}}");
+        call("PUT", "queues/orders", "");
+        for (int i = 0; i < 4; i++) {
+            publish("dead", "m" + i);
+        }
+        long sequence =
+                call("GET", "queues/dead/messages?find=m2", "")
+                        .json()
+                        .at("/items/0/sequence")
+                        .longValue();
+        String move = "{\"target\":\"orders\",\"sequence\":" + sequence + "}";
+
+        assertThat(call("POST", "queues/dead/move", move).json().path("moved").intValue())
+                .isEqualTo(1);
+        assertThat(payloads("orders")).containsExactly("m2");
+        assertThat(payloads("dead")).containsExactly("m0", "m1", "m3");
+        assertThat(
+                        call("GET", "queues/dead/messages?count=10", "")
+                                .json()
+                                .findValuesAsString("returns"))
+                .containsOnly("0");
+        assertThat(call("POST", "queues/dead/move", move).code()).isEqualTo("no-message");
+    }
+
+    @Test
+    void moveMakesItsTargetDropNothing() throws Exception {
+        call("PUT", "queues/dead", "");
+        call("PUT", "queues/small", "{\"arguments\":{\"x-max-length-bytes\":5}}");
+        for (int i = 0; i < 4; i++) {
+            publish("dead", "m" + i);
+        }
+
+        assertThat(
+                        call("POST", "queues/dead/move", "{\"target\":\"small\"}")
+                                .json()
+                                .path("stopped")
+                                .asString())
+                .isNotEmpty();
+        assertThat(payloads("small")).containsExactly("m0", "m1");
+        assertThat(payloads("dead")).containsExactly("m2", "m3");
     }
 
     /// A large body is stored in chunks, and is reassembled for both peek and move.
@@ -351,7 +440,8 @@ class MessagingCallsTest {
         assertThat(page.path("items").path(0).path("publishRate").isNumber()).isTrue();
         assertThat(call("GET", "queues?sort=size", "").message())
                 .isEqualTo("sort has an invalid value: 'size'");
-        assertThat(call("GET", "queues", "").json().propertyNames()).containsExactly("items");
+        assertThat(call("GET", "queues", "").json().propertyNames())
+                .containsExactly("totals", "items");
     }
 
     @Test

@@ -337,6 +337,7 @@ final class ConfigOperations {
         documents.endGray(
                 writableKey(call),
                 name,
+                0,
                 author(call, call.fields()),
                 whenDone(call, _ -> done.run()));
     }
