@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api } from "./api";
 import { errorMessage } from "./dialog";
-import { Field, textOf } from "./forms";
+import { Field, textOf, NewPassword, newPasswordOf } from "./forms";
 import { t } from "./i18n";
 import { live } from "./live";
 import { StatusMessage } from "./status-message";
@@ -17,7 +17,7 @@ export function Account() {
     setProblem("");
     try {
       const user = live.session?.user ?? "";
-      await api.changePassword(user, textOf(fields, "password"), textOf(fields, "current"));
+      await api.changePassword(user, newPasswordOf(fields), textOf(fields, "current"));
       form.reset();
       if (live.session?.session) {
         // Changing the password ended the previous session.
@@ -36,7 +36,7 @@ export function Account() {
       <StatusMessage text={statusText} />
       <form class="panel plain-form" onSubmit={submit}>
         <Field label={t("Current password")} name="current" type="password" required />
-        <Field label={t("New password")} name="password" type="password" required />
+        <NewPassword label={t("New password")} />
         {problem !== "" && (
           <p class="bad" role="alert">
             {problem}

@@ -9,6 +9,7 @@ import { gatewayApi } from "./api/gateway";
 import { coordinationApi } from "./api/coordination";
 
 export { ApiError, call, items } from "./api/call";
+export { hasChanged } from "./api/errors";
 export type { Fields, Page, ListQuery } from "./api/call";
 export * from "./api/node";
 export * from "./api/registry";

@@ -1,19 +1,24 @@
 import { Fragment } from "preact";
-import { useEffect } from "preact/hooks";
+import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { ConnectionLost } from "./banners";
-import { linkBack, useHashLocation } from "./hash-router";
+import { DialogScope, namespaceScope } from "./dialog";
+import { linkBack, useHashLocation, link, rememberViewAs } from "./hash-router";
 import { chooseLanguage, fromNode, language, LANGUAGES, t } from "./i18n";
 import { live, useLive } from "./live";
 import { NamespaceSwitcher, useSelectedNamespace } from "./namespace-switcher";
 import { PAGES, SECTIONS, type ConsolePage, visiblePages } from "./pages";
 import { SignIn } from "./signin";
+import { plainText } from "./text";
 import { useTheme, type Theme } from "./theme";
 
 export function App() {
-  const { connection, overview } = useLive();
+  const { connection, overview, session } = useLive();
   const [name, ...names] = useHashLocation().names;
-  const namespace = useSelectedNamespace();
   const page = visiblePages().find((each) => each.name === name) ?? PAGES[0];
+  const namespace = useSelectedNamespace(page.name);
+  if (names.length === 0 && page.start !== undefined) {
+    rememberViewAs(page.name, ...page.start());
+  }
   useEffect(() => {
     document.title = `${page.title} · ${overview?.node ?? "Mainstay"}`;
   }, [page, overview?.node]);
@@ -27,10 +32,41 @@ export function App() {
         ) : overview === null ? (
           connection === "connecting" && <p class="faint">{t("Connecting…")}</p>
         ) : (
-          <Fragment key={namespace}>{page.render(names)}</Fragment>
+          <DialogScope.Provider value={scopeOf(page, names)}>
+            <PageBoundary key={[session?.user, namespace, page.name].join("/")} page={page} names={names} />
+          </DialogScope.Provider>
         )}
+        {connection === "expired" && <SignInAgain />}
       </main>
     </div>
+  );
+}
+
+function scopeOf(page: ConsolePage, names: string[]): string {
+  const vhost = page.vhost?.(names);
+  if (vhost !== undefined) {
+    return t("In the virtual host {name}", { name: plainText(vhost || live.defaultVhost) });
+  }
+  return page.section === "cluster" || page.section === "" ? "" : namespaceScope(live.namespace);
+}
+
+/** Keeps the failure of one page from blanking the others. */
+function PageBoundary({ page, names }: { page: ConsolePage; names: string[] }) {
+  const [failure, retry] = useErrorBoundary(reportError);
+  useEffect(() => () => retry(), [names.join("/")]);
+  return failure === undefined ? <>{page.render(names)}</> : <p class="banner bad" role="alert">{t("This page failed: {error}", { error: String(failure) })}</p>;
+}
+
+/** The sign-in form, above a dialog whose draft must survive it. */
+function SignInAgain() {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current!.showModal(), []);
+  return (
+    <dialog ref={dialog} class="panel dialog stack" closedby="none" aria-label={t("Sign in")}>
+      <p>{t("Your session has ended. Sign in again to continue with your unsaved input.")}</p>
+      <SignIn />
+      <button type="button" onClick={() => live.requireSignIn()}>{t("Discard the input")}</button>
+    </dialog>
   );
 }
 
@@ -94,7 +130,7 @@ function Sidebar({ page }: { page: ConsolePage }) {
             <span class="unseen">{t("Signed in as")}</span> {session.user} <span class="unseen">{fromNode(session.role.toLowerCase())}</span>
           </span>
         )}
-        {live.needsUser && !page.needsUser && <a href="#/queues">{t("Sign in")}</a>}
+        {live.needsUser && !page.needsUser && <a href={link("queues")}>{t("Sign in")}</a>}
         {session?.session && (
           <button type="button" onClick={() => void live.signOut()}>
             {t("Sign out")}

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { api, type Overview, type Protection, type Scope } from "./api";
+import { api, type Overview, type Protection, type Scope, hasChanged } from "./api";
 import { Dialog } from "./dialog";
 import { ago, count, dateTime, pluralize, timeOfDay } from "./format";
 import { reportFromNode, t, tx } from "./i18n";
@@ -93,6 +93,7 @@ export function ProtectionOff() {
       {openDialog && (
         <Dialog
           title={t("Turn on eviction protection")}
+          scope=""
           action={t("Turn on")}
           close={() => setOpenDialog(false)}
           run={async () => {
@@ -181,10 +182,11 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
           title={t("Evict missing instances")}
           action={t("Evict")}
           danger
+          scope=""
           close={() => setOpenDialog(false)}
           run={async () => {
             for (const namespace of protection.global.tripped ? live.namespaces : new Set(services.map((scope) => scope.namespace))) {
-              await api.releaseProtected(namespace);
+              await hasChanged(api.releaseProtected(namespace));
             }
           }}
         >

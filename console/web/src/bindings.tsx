@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
 import { link } from "./hash-router";
-import { api, type Binding, type Page } from "./api";
+import { api, type Binding, type Page, hasChanged } from "./api";
 import { Dialog } from "./dialog";
-import { Choice, Field, textOf, parseTypedLines } from "./forms";
+import { Choice, Field, textOf } from "./forms";
 import { count, pluralize } from "./format";
 import { t, tx } from "./i18n";
-import { usePolled } from "./polling";
 import { live } from "./live";
-import { FIRST_PAGE } from "./paging";
-import { plainText, Text } from "./text";
+import { NameField } from "./name-field";
+import { plainText, Text, ExpandableText } from "./text";
+import { parseTypedLines } from "./typed-values";
 
 interface Props {
   vhost: string;
@@ -65,7 +65,7 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
                     {Object.keys(each.arguments).length === 0 ? (
                       <span class="faint">{t("none")}</span>
                     ) : (
-                      <Text value={JSON.stringify(each.arguments)} max={1_000} />
+                      <ExpandableText value={JSON.stringify(each.arguments)} />
                     )}
                   </td>
                   {canWrite && (
@@ -99,8 +99,7 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
           danger
           close={() => setRemoving(null)}
           run={async () => {
-            await api.unbind(vhost, removing);
-            onResult(t("Binding removed."));
+            onResult((await hasChanged(api.unbind(vhost, removing))) ? t("Binding removed.") : t("The binding no longer exists."));
           }}
         >
           <p>
@@ -146,17 +145,15 @@ function BindDialog({ vhost, of, onResult, close }: { vhost: string; of: Partial
       routingKey: textOf(fields, "routingKey"),
       arguments: parseTypedLines(textOf(fields, "arguments")),
     };
-    const { changed } = await api.bind(vhost, binding);
+    const isNew = await hasChanged(api.bind(vhost, binding));
     const ends = { source: plainText(binding.source), destination: plainText(binding.destination) };
-    onResult(changed === false ? t("The binding from {source} to {destination} already exists.", ends) : t("The binding from {source} to {destination} was created.", ends));
+    onResult(!isNew ? t("The binding from {source} to {destination} already exists.", ends) : t("The binding from {source} to {destination} was created.", ends));
   };
-  const { value: exchanges } = usePolled("names of exchanges in " + vhost, () => api.exchanges(vhost, FIRST_PAGE), 0);
-  const { value: queues } = usePolled("names of queues in " + vhost, () => api.queues(vhost, FIRST_PAGE), 0);
-  const names = (page: Page<{ name: string }> | null) => (page?.items ?? []).map((each) => each.name).filter((each) => each !== "");
+  const [kind, setKind] = useState("queue");
   return (
     <Dialog title={t("New binding")} action={t("Bind")} close={close} run={run}>
       {of.source === undefined ? (
-        <Field label={t("Source exchange")} name="source" required suggestions={names(exchanges)} />
+        <NameField label={t("Source exchange")} name="source" vhost={vhost} kind="exchange" />
       ) : (
         <p>
           {tx("Source: exchange {source}", { source: <Text value={of.source} /> })}
@@ -164,8 +161,8 @@ function BindDialog({ vhost, of, onResult, close }: { vhost: string; of: Partial
       )}
       {of.destination === undefined ? (
         <div class="pairs">
-          <Choice label={t("Destination type")} name="kind" value="queue" choices={{ queue: t("queue"), exchange: t("exchange") }} />
-          <Field label={t("Destination")} name="destination" required suggestions={names(queues)} />
+          <Choice label={t("Destination type")} name="kind" value="queue" choices={{ queue: t("queue"), exchange: t("exchange") }} onChoice={setKind} />
+          <NameField label={t("Destination")} name="destination" vhost={vhost} kind={kind} />
         </div>
       ) : (
         <p>

@@ -1,8 +1,9 @@
 import { useRef, useState } from "preact/hooks";
+import { unchanged } from "./api/errors";
 import { link, linkBack } from "./hash-router";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { ago, count, pluralize } from "./format";
+import { ago, count, pluralize, asInstant } from "./format";
 import { fromNode, t, tx } from "./i18n";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
@@ -48,7 +49,7 @@ const COLUMNS: Column<GroupSummary>[] = [
 
 /** Lists all consumer groups, or those of one topic with their lag in it. */
 export function Groups({ topic = "" }: { topic?: string }) {
-  const empty = topic === "" ? t("No consumer groups. A group appears when a consumer with a group.id reads a topic.") : t("No consumer group has committed an offset in this topic.");
+  const empty = topic === "" ? t("No consumer groups. A group appears when a consumer with a group.id reads a topic.") : t("No consumer group reads this topic.");
   return <PolledList total={(n) => pluralize(n, "consumer group")} search={t("Find consumer groups")} noMatch={t("No consumer group matches the search.")} read={(query) => topicApi.groups(query, topic)} columns={COLUMNS} keyOf={(each) => each.name} empty={empty} />;
 }
 
@@ -64,7 +65,7 @@ export function Group({ name }: { name: string }) {
   const total = (of: (position: GroupDetails["positions"][number]) => number) =>
     group === null || group.positions.some((each) => of(each) < 0) ? null : group.positions.reduce((sum, each) => sum + of(each), 0);
   const lagSamples = useRateSamples(total((each) => each.lag), group);
-  const offsetSamples = useRateSamples(total((each) => each.offset), group);
+  const offsetSamples = useRateSamples(total((each) => (each.committed ? each.offset : 0)), group);
   return (
     <div class="listing">
       <ResourceHeading name={name} up={linkBack("topics", "groups")} upLabel={t("All consumer groups")}>
@@ -83,7 +84,7 @@ export function Group({ name }: { name: string }) {
           close={() => setDeleting(false)}
           run={async () => {
             await topicApi.removeGroup(name);
-            location.hash = link("topics", "groups");
+            location.hash = linkBack("topics", "groups");
           }}
         >
           <p>{t("Its committed offsets will be deleted. Stop its members first.")}</p>
@@ -111,13 +112,17 @@ export function Group({ name }: { name: string }) {
   );
 }
 
+function offsetOf({ committed, offset }: CommittedOffset): string {
+  return committed ? count(offset) : t("none");
+}
+
 const OFFSET_COLUMNS: Column<CommittedOffset>[] = [
   { title: t("Topic"), sort: "topic", kind: "name", cell: (each) => <a href={link("topics", "topics", each.topic)}><Text value={each.topic} /></a> },
   { title: t("Partition"), kind: "number", cell: (each) => each.partition },
   {
     title: t("Committed offset"),
     kind: "number",
-    cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title={t("Show the unread records")}>{count(each.offset)}</a> : count(each.offset)),
+    cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title={t("Show the unread records")}>{offsetOf(each)}</a> : offsetOf(each)),
   },
   { title: t("End offset"), kind: "number", cell: (each) => (each.end < 0 ? <span class="status bad">{t("unavailable")}</span> : count(each.end)) },
   ...lagColumns<CommittedOffset>(),
@@ -129,7 +134,13 @@ function Offsets({ group }: { group: GroupDetails }) {
     return <p class="panel notice">{t("The group has no committed offsets.")}</p>;
   }
   const page = pageOf(group.positions, list.part, () => [], { topic: (each) => each.topic, lag: (each) => each.lag, lagMs: (each) => each.lagMs });
-  return <DataTable page={page} list={list} columns={OFFSET_COLUMNS} keyOf={(each) => each.topic + "/" + each.partition} />;
+  const members = new Map(group.members.map((each) => [each.id, `${each.client} (${each.host.replace(/^.*\//, "")})`]));
+  const holders: Column<CommittedOffset> = {
+    title: t("Member"),
+    kind: "name",
+    cell: (each) => (each.members.length === 0 ? <span class="faint">{t("none")}</span> : each.members.map((id) => <div key={id} title={plainText(id)}><Text value={members.get(id) ?? id} /></div>)),
+  };
+  return <DataTable page={page} list={list} columns={[...OFFSET_COLUMNS, holders]} keyOf={(each) => each.topic + "/" + each.partition} />;
 }
 
 function Members({ group }: { group: GroupDetails }) {
@@ -190,7 +201,10 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
         danger
         close={close}
         run={async () => {
-          await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
+          const { partitions } = await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
+          if (partitions.every((each) => each.from === each.to)) {
+            throw unchanged();
+          }
           onResult(t("The offsets of {name} in {topic} were reset.", { name: plainText(group.name), topic: plainText(plan.topic) }));
         }}
       >
@@ -200,7 +214,7 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
         <ul>
           {plan.reset.partitions.map((each) => (
             <li key={each.partition}>
-              {t("partition {partition}: from {from} to {to}", { partition: each.partition, from: count(each.from), to: count(each.to) })}
+              {t("partition {partition}: from {from} to {to}", { partition: each.partition, from: each.from < 0 ? t("none") : count(each.from), to: count(each.to) })}
             </li>
           ))}
         </ul>
@@ -219,7 +233,7 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
       }}
       run={async (fields) => {
         const topic = textOf(fields, "topic");
-        const to = textOf(fields, "to").trim();
+        const to = asInstant(textOf(fields, "to").trim());
         const reset = await topicApi.resetGroup(group.name, topic, to, true);
         planned.current = true;
         setPlan({ topic, to, reset });
@@ -232,7 +246,7 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
         value="earliest"
         suggestions={["earliest", "latest"]}
         required
-        note={t("earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Stop the group's members first.")}
+        note={t("earliest, latest, an offset, or a time such as 2026-12-24 18:00:00 or Unix milliseconds. Stop the group's members first.")}
       />
     </Dialog>
   );

@@ -5,6 +5,7 @@ import { useListControls } from "./paging";
 interface Props<T> {
   page: { items: T[]; cursor?: string };
   columns: Column<T>[];
+  /** Shown only if the scan is complete, and has found nothing. */
   empty: string;
   /** The cursors that led to this page, the latest first. */
   cursors: string[];
@@ -17,7 +18,7 @@ export function CursorTable<T>({ page: { items, cursor }, columns, empty, cursor
   return (
     <>
       {items.length === 0 ? (
-        <p class="panel notice list">{empty}</p>
+        <p class="panel notice list">{cursor !== undefined ? t("No match so far. Next continues the search.") : cursors.length > 0 ? t("No further items.") : empty}</p>
       ) : (
         <DataTable page={{ items, page: 1, pages: 1, total: items.length, found: items.length }} list={list} columns={columns} keyOf={(item) => items.indexOf(item)} />
       )}

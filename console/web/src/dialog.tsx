@@ -1,8 +1,10 @@
-import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useEffect, useRef, useState, useLayoutEffect } from "preact/hooks";
 import { ApiError } from "./api";
+import { holdDraft, releaseDraft, allowNavigation } from "./draft";
 import { t } from "./i18n";
 import { withoutPolling } from "./polling";
+import { plainText } from "./text";
 
 /** Fails an action with a message for the user. */
 export class InputError extends Error {}
@@ -11,9 +13,13 @@ export function errorMessage(failure: unknown): string {
   if (failure instanceof ApiError || failure instanceof InputError) {
     return failure.message;
   }
-  const isTimeout = failure instanceof DOMException && failure.name === "TimeoutError";
-  return isTimeout ? t("The request timed out. Check whether it took effect.") : t("The node is not responding.");
+  return t("The node is not responding.");
 }
+
+/** Names the namespace or virtual host in which the dialogs of a page act. Empty for the whole cluster. */
+export const DialogScope = createContext("");
+
+export const namespaceScope = (namespace: string) => t("In the namespace {name}", { name: plainText(namespace) });
 
 interface Props {
   title: string;
@@ -23,40 +29,59 @@ interface Props {
   wide?: boolean;
   /** Disables the submit button while something is missing. */
   disabled?: boolean;
-  /** Protects a long edit from a stray key press. */
-  ignoresEscape?: boolean;
+  /** Replaces the `DialogScope` of the page. */
+  scope?: string;
   children: ComponentChildren;
   /** Performs the action. If it throws, the dialog shows the error and stays open. It also stays open after `false`. */
   run: (fields: FormData) => Promise<void | boolean>;
   close: () => void;
 }
 
-/** A modal form or confirmation. Escape and Cancel close it without changes. */
-export function Dialog({ title, action, danger = false, wide = false, disabled = false, ignoresEscape = false, children, run, close }: Props) {
+/** A modal form or confirmation. Once it has input, only Cancel discards that: Escape and Back do not. */
+export function Dialog({ title, action, danger = false, wide = false, disabled = false, scope: ownScope, children, run, close }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
+  const [isDirty, setDirty] = useState(false);
+  const pageScope = useContext(DialogScope);
+  const scope = ownScope ?? pageScope;
+  const warn = () => setProblem(t("This form has unsaved input. Cancel discards it."));
+  const onInput = () => {
+    holdDraft(warn);
+    setDirty(true);
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key === "Escape" && isDirty && !event.isComposing) {
+      event.preventDefault();
+      warn();
+    }
+  };
   useEffect(() => dialog.current!.showModal(), []);
+  useLayoutEffect(() => releaseDraft, []);
   const submit = async (event: SubmitEvent & { currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
     setBusy(true);
     setProblem("");
+    allowNavigation();
     try {
-      if ((await withoutPolling(() => run(fields))) === false) {
-        setBusy(false);
-      } else {
+      if ((await withoutPolling(() => run(fields))) !== false) {
         close();
+        return;
       }
     } catch (failure) {
       setProblem(errorMessage(failure));
-      setBusy(false);
+    }
+    setBusy(false);
+    if (isDirty && dialog.current !== null) {
+      holdDraft(warn);
     }
   };
   return (
-    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" closedby={ignoresEscape ? "none" : undefined} onCancel={(event) => ignoresEscape && event.preventDefault()} onClose={close}>
-      <form onSubmit={submit}>
+    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" closedby={isDirty ? "none" : undefined} onKeyDown={onKeyDown} onClose={close}>
+      <form onSubmit={submit} onInput={onInput}>
         <h2 id="dialog-title">{title}</h2>
+        {scope !== "" && <p class="faint scope">{scope}</p>}
         {children}
         {problem && (
           <p class="bad" role="alert">

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
 import { link, linkBack } from "./hash-router";
-import { api, type Binding, type Exchange as ExchangeInfo, type Page } from "./api";
+import { api, type Binding, type Exchange as ExchangeInfo, type Page, hasChanged } from "./api";
 import { Bindings } from "./bindings";
 import { Dialog } from "./dialog";
-import { Check, Choice, Field, textOf, parseTypedLines } from "./forms";
+import { Check, Choice, Field, textOf } from "./forms";
 import { count, pluralize } from "./format";
 import { clauses, t, tx } from "./i18n";
 import { usePolled } from "./polling";
@@ -14,6 +14,7 @@ import { Publish } from "./publish";
 import { Search, onRowKeyDown } from "./search";
 import { FieldTable, plainText, Text } from "./text";
 import { StatusMessage } from "./status-message";
+import { parseTypedLines } from "./typed-values";
 
 const POLL_INTERVAL_MS = 2_000;
 
@@ -150,7 +151,7 @@ function Tags({ exchange }: { exchange: ExchangeInfo }) {
 export function Exchange({ vhost, name }: { vhost: string; name: string }) {
   useScrollToTop();
   useLive();
-  const { value: exchange, notFound } = usePolled(`exchange ${vhost}/${name}`, () => api.exchange(vhost, name), 0, POLL_INTERVAL_MS);
+  const { value: exchange, notFound, problem } = usePolled(`exchange ${vhost}/${name}`, () => api.exchange(vhost, name), 0, POLL_INTERVAL_MS);
   const { value: from } = usePolled(`from ${vhost}/${name}`, () => api.bindingsFrom(vhost, name, FIRST_PAGE), 0, POLL_INTERVAL_MS);
   const { value: to } = usePolled(`to ${vhost}/${name}`, () => api.bindingsTo(vhost, name, true, FIRST_PAGE), 0, POLL_INTERVAL_MS);
   const [openDialog, setOpenDialog] = useState<"" | "publish" | "delete">("");
@@ -189,8 +190,8 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
         )}
       </div>
       <StatusMessage text={statusText} />
-      {notFound ? (
-        <p class="panel notice">{t("This exchange does not exist.")}</p>
+      {notFound || problem !== "" ? (
+        <p class="panel notice">{problem || t("This exchange does not exist.")}</p>
       ) : (
         <>
           {links.length > 0 && <Topology vhost={vhost} links={links} focus={name} />}
@@ -212,7 +213,7 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
             <section aria-label={t("Arguments")}>
               <h2>{t("Arguments")}</h2>
               <div class="panel">
-                <FieldTable fields={exchange.arguments} />
+                <FieldTable fields={exchange.arguments} typed />
               </div>
             </section>
           )}
@@ -233,6 +234,9 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
           <p>
             {tx("The exchange {name} and its bindings will be deleted. Queues and their messages are kept. Further publishes to the exchange are rejected.", { name: <Text value={name} /> })}
           </p>
+          {exchange !== null && exchange.deadLetterQueues.length > 0 && (
+            <p class="banner warn">{tx("It is the dead letter exchange of {queues}. Their dead letters will reach no queue.", { queues: <Text value={exchange.deadLetterQueues.join(", ")} /> })}</p>
+          )}
         </Dialog>
       )}
     </>
@@ -253,7 +257,7 @@ function NewExchange({ vhost, onResult, close }: { vhost: string; onResult: (wha
   const run = async (fields: FormData) => {
     const name = textOf(fields, "name");
     const alternate = textOf(fields, "alternate");
-    const { changed } = await api.createExchange(vhost, name, {
+    const declaration = {
       type,
       durable: fields.has("durable"),
       autoDelete: fields.has("autoDelete"),
@@ -263,8 +267,8 @@ function NewExchange({ vhost, onResult, close }: { vhost: string; onResult: (wha
         ...(alternate === "" ? {} : { "alternate-exchange": alternate }),
         ...parseTypedLines(textOf(fields, "arguments")),
       },
-    });
-    if (changed === false) {
+    };
+    if (!(await hasChanged(api.createExchange(vhost, name, declaration)))) {
       onResult(t("The exchange {name} already exists with these settings.", { name: plainText(name) }));
     } else {
       location.hash = link("exchanges", vhost, name);

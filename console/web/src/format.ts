@@ -99,3 +99,13 @@ export function dateTimeMs(ms: number): string {
 export function elapsed(ms: number): string {
   return ms < 1000 ? t("{count} ms", { count: count(Math.max(0, ms)) }) : span(ms);
 }
+
+/**
+ * Converts a time as the console shows it, or Unix milliseconds, to ISO 8601 in UTC. Returns anything else unchanged.
+ * No offset has as many digits as a time since 2001.
+ */
+export function asInstant(text: string): string {
+  const local = /^\d{4}-\d\d-\d\d([ T][\d:.]+)?$/.exec(text);
+  const time = /^\d{13}$/.test(text) ? Number(text) : local === null ? NaN : Date.parse(local[1] === undefined ? text + "T00:00" : text.replace(" ", "T"));
+  return Number.isNaN(time) ? text : new Date(time).toISOString();
+}

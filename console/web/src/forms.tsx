@@ -1,7 +1,10 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Fields } from "./api";
+import { parseExactly } from "./api/exact-json";
+import { InputError } from "./dialog";
 import { t } from "./i18n";
+import { linesOf, parseTypedLines } from "./typed-values";
 
 interface FieldProps {
   label: string;
@@ -18,10 +21,11 @@ interface FieldProps {
   /** Suggested values. Other values are accepted too. */
   suggestions?: string[];
   note?: ComponentChildren;
+  onInput?: (value: string) => void;
 }
 
 /** A labelled, uncontrolled input. Its value is read from the form on submit. */
-export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, step, rows = 1, suggestions, note }: FieldProps) {
+export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, step, rows = 1, suggestions, note, onInput }: FieldProps) {
   const common = { name, required, placeholder, spellcheck: false, defaultValue: String(value) } as const;
   return (
     <label>
@@ -36,6 +40,7 @@ export function Field({ label, name, value = "", type = "text", required = false
           min={min}
           max={max}
           step={step}
+          onInput={(event) => onInput?.(event.currentTarget.value)}
           autocomplete={type === "password" ? "new-password" : "off"}
           list={suggestions === undefined ? undefined : name + "-offers"}
         />
@@ -99,42 +104,26 @@ export function textOf(fields: FormData, name: string): string {
   return String(fields.get(name) ?? "");
 }
 
-/**
- * Parses one `name=value` per line. Integers, booleans and JSON keep their type; all other values
- * are strings.
- */
-export function parseTypedLines(lines: string): Fields {
-  const fields: Fields = {};
-  for (const line of lines.split("\n")) {
-    const at = line.indexOf("=");
-    const name = (at < 0 ? line : line.slice(0, at)).trim();
-    if (name !== "") {
-      fields[name] = at < 0 ? "" : typed(line.slice(at + 1).trim());
-    }
-  }
-  return fields;
+/** Splits a list at commas, also at those of a Chinese keyboard. */
+export function splitCommas(text: string): string[] {
+  return text.split(/[,，、]/).map((each) => each.trim()).filter((each) => each !== "");
 }
 
-function typed(text: string): unknown {
-  if (text === "true" || text === "false") {
-    return text === "true";
-  }
-  if (/^["[{]/.test(text)) {
-    try {
-      return JSON.parse(text);
-    } catch {
-      return text;
-    }
-  }
-  const number = Number(text);
-  return /^-?[0-9]{1,15}$/.test(text) && Number.isSafeInteger(number) ? number : text;
+/** A password that nobody can recover is typed twice. Read it with `newPasswordOf`. */
+export function NewPassword({ label = t("Password") }: { label?: string }) {
+  return (
+    <>
+      <Field label={label} name="password" type="password" required />
+      <Field label={t("Repeat the password")} name="repeated" type="password" required />
+    </>
+  );
 }
 
-/** Formats fields so that `parseTypedLines` parses them to the same values. */
-export function linesOf(fields: Fields): string {
-  return Object.entries(fields)
-    .map(([name, value]) => `${name}=${typeof value === "string" && typed(value) === value ? value : JSON.stringify(value)}`)
-    .join("\n");
+export function newPasswordOf(fields: FormData): string {
+  if (fields.has("repeated") && textOf(fields, "repeated") !== textOf(fields, "password")) {
+    throw new InputError(t("The two passwords differ."));
+  }
+  return textOf(fields, "password");
 }
 
 /** The labels of policy definition keys. With the prefix `x-`, they are also queue arguments. */
@@ -161,7 +150,7 @@ const OVERFLOWS = {
 /** @param of the current settings, by policy definition key */
 export function Settings({ of }: { of: Fields }) {
   const others = Object.fromEntries(Object.entries(of).filter(([name, value]) => !Object.hasOwn(SETTINGS, name) || value === ""));
-  const shown = (name: string) => (of[name] === undefined ? undefined : String(of[name]));
+  const shown = (name: string) => (of[name] === undefined ? undefined : typeof of[name] === "string" ? of[name] : JSON.stringify(of[name]));
   return (
     <>
       <div class="pairs">
@@ -184,7 +173,7 @@ export function settingsOf(fields: FormData): Fields {
   for (const name of Object.keys(SETTINGS)) {
     const text = textOf(fields, name);
     if (text !== "") {
-      settings[name] = NUMBERS.has(name) ? Number(text) : text;
+      settings[name] = NUMBERS.has(name) ? (/^[1-9]\d*$/.test(text) ? parseExactly(text) : Number(text)) : text;
     }
   }
   if (settings["dead-letter-routing-key"] !== undefined) {
@@ -198,8 +187,20 @@ export function argumentsOf(settings: Fields): Fields {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name.startsWith("x-") ? name : "x-" + name, value]));
 }
 
-/** Returns the text of a text area, or the original if it was not edited: a text area changes carriage returns. */
+/**
+ * Returns the text of a text area with the line endings of its original, which the browser has changed to LF.
+ * An unchanged line keeps its ending, and any other gets that of the line before it.
+ */
 export function editedTextOf(fields: FormData, name: string, original: string): string {
-  const text = textOf(fields, name);
-  return original.replace(/\r\n?/g, "\n") === text ? original : text;
+  const parts = original.split(/(\r\n?|\n)/);
+  // The endings of each distinct line, the last first.
+  const endings = new Map<string, string[]>();
+  for (let at = parts.length - 3; at >= 0; at -= 2) {
+    const known = endings.get(parts[at]!) ?? [];
+    known.push(parts[at + 1]!);
+    endings.set(parts[at]!, known);
+  }
+  let ending = parts[1] ?? "\n";
+  const lines = textOf(fields, name).split("\n");
+  return lines.map((line, at) => (at === lines.length - 1 ? line : line + (ending = endings.get(line)?.pop() ?? ending))).join("");
 }

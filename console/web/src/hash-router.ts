@@ -1,4 +1,5 @@
 import { useEffect, useReducer } from "preact/hooks";
+import { currentHash } from "./draft";
 
 /** The parsed URL hash: the path segments after `#/`, and the view parameters after `?`. */
 export interface HashLocation {
@@ -10,8 +11,15 @@ const LOCATION_EVENT = "placechange";
 /** The last query of each path, so that a list keeps its view when the user returns to it. */
 const lastQueries = new Map<string, string>();
 
+/** The namespace that links name, so that they show the same in another tab. */
+let linkedNamespace = "";
+
+export function setLinkedNamespace(namespace: string) {
+  linkedNamespace = namespace;
+}
+
 function parts(): [path: string, query: string] {
-  const hash = location.hash.replace(/^#\/?/, "");
+  const hash = currentHash().replace(/^#\/?/, "");
   const at = hash.indexOf("?");
   return at < 0 ? [hash, ""] : [hash.slice(0, at), hash.slice(at + 1)];
 }
@@ -68,7 +76,7 @@ export function setViewParams(changes: Record<string, string>, addToHistory: boo
 }
 
 function hashOf(path: string, params: URLSearchParams): string {
-  const query = params.toString();
+  const query = new URLSearchParams([...params, ...(linkedNamespace === "" || params.has("namespace") ? [] : [["namespace", linkedNamespace]])]).toString();
   return "#/" + path + (query === "" ? "" : "?" + query);
 }
 
@@ -78,13 +86,18 @@ function pathOf(names: string[]): string {
 
 /** Builds a link to a console page. */
 export function link(page: string, ...names: string[]): string {
-  return "#/" + pathOf([page, ...names]);
+  return linkWithParams({}, page, ...names);
 }
 
 /** Builds a link to a console page with view parameters. */
 export function linkWithParams(params: Record<string, string>, page: string, ...names: string[]): string {
   const given = Object.entries(params).filter(([, value]) => value !== "");
   return hashOf(pathOf([page, ...names]), new URLSearchParams(given));
+}
+
+/** Makes `linkBack` of another path that shows the current list lead to its current view. */
+export function rememberViewAs(page: string, ...names: string[]) {
+  lastQueries.set(pathOf([page, ...names]), parts()[1]);
 }
 
 /** Builds a link back to a list, with its last view parameters. */

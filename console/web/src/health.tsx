@@ -41,6 +41,25 @@ export function Health({ overview, protection }: { overview: Overview; protectio
   );
 }
 
+/** The problems of the resources of some namespace. The node does not tell a restricted user which. */
+const NAMESPACE_PROBLEMS = new Set([
+  "circuit-breaker-open", "consumer-lag-growing", "dead-letters-unroutable", "evictions-held", "half-messages-unresolved", "jobs-parked", "queue-backlog-growing",
+  "redis-script-failing", "rocketmq-subscriptions-differ", "stream-topic-blocked", "transactions-in-doubt", "transactions-parked", "transactions-stuck",
+]);
+
+/** Shows the problems that affect every namespace. */
+export function ClusterProblems({ problems }: { problems: Problem[] }) {
+  return (
+    <section class="health" aria-label={t("Problems")} role="status">
+      {problems.filter((each) => !NAMESPACE_PROBLEMS.has(each.code)).map((each, at) => (
+        <div key={each.code + at} class={WARNINGS.has(each.code) ? "banner warn" : "banner bad"}>
+          <ProblemDetails problem={each} />
+        </div>
+      ))}
+    </section>
+  );
+}
+
 /** Shows notes, which may be present even if the node is healthy. */
 function Notes({ notes = [] }: { notes?: string[] }) {
   return (

@@ -10,8 +10,8 @@ import chineseUrl from "./locales/zh-CN.json?url";
 export const LANGUAGES = { en: "English", "zh-CN": "简体中文" };
 export type Language = keyof typeof LANGUAGES;
 
-/** The console's own messages, the node's states and messages, and a summary for each code of a health problem. */
-type Catalog = Record<"console" | "node" | "problems", Record<string, string>>;
+/** The console's own messages, the node's states and messages, and a summary for each code of a health problem or of an error. */
+type Catalog = Record<"console" | "node" | "problems" | "errors", Record<string, string>>;
 
 /** The names of the `{placeholders}` in a message. */
 type Names<M> = M extends `${string}{${infer Name}}${infer Rest}` ? Name | Names<Rest> : never;

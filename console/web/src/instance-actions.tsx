@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, type Instance } from "./api";
+import { requireUnchanged } from "./api/call";
 import { Dialog } from "./dialog";
 import { count } from "./format";
 import { Field, textOf } from "./forms";
@@ -21,10 +22,15 @@ export function weightsOf({ nacos, weight, ownWeight }: Instance) {
 /** An operator's actions on an instance. */
 export function InstanceActions({ namespace, instance }: { namespace: string; instance: Instance }) {
   const [openDialog, setOpenDialog] = useState<"" | "out" | "back" | "weight" | "remove">("");
+  const [seenWeight, setSeenWeight] = useState(instance.weight);
   if (!live.canWrite) {
     return null;
   }
   const close = () => setOpenDialog("");
+  const openWeight = () => {
+    setSeenWeight(instance.weight);
+    setOpenDialog("weight");
+  };
   const { scale, ownWeight } = weightsOf(instance);
   const max = MAX_WEIGHT / scale;
   const id = <Text value={instance.instanceId} />;
@@ -40,7 +46,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
             {t("Clear status override…")}
           </button>
         )}
-        <button type="button" onClick={() => setOpenDialog("weight")}>
+        <button type="button" onClick={openWeight}>
           {t("Change weight…")}
         </button>
         <button type="button" class="danger" onClick={() => setOpenDialog("remove")}>
@@ -81,6 +87,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           close={close}
           run={async (fields) => {
             const weight = textOf(fields, "weight").trim();
+            requireUnchanged({ weight: seenWeight }, (await api.instances(namespace, instance.service)).find((each) => each.instanceId === instance.instanceId));
             await (weight === "" ? api.clearWeight(namespace, instance) : api.setWeight(namespace, instance, String(Math.round(Number(weight) * scale))));
           }}
         >

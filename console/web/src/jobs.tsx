@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
 import type { Job } from "./api/schema";
 import { type Column, PolledList, RowLink } from "./data-table";
-import { Dialog, InputError } from "./dialog";
+import { Dialog } from "./dialog";
 import { ago, dateTime, pluralize } from "./format";
-import { editedTextOf, Field, textOf } from "./forms";
+import { editedTextOf, Field, textOf, Check } from "./forms";
 import { link, linkBack } from "./hash-router";
 import { t, verbatim } from "./i18n";
 import { live, useLive } from "./live";
@@ -62,23 +62,29 @@ function List() {
 }
 
 function JobPage({ name }: { name: string }) {
-  const [openDialog, setOpenDialog] = useState<"" | "edit" | "delete" | "run" | "skip">("");
-  const { value, problem } = usePolled("job " + name, () => Promise.all([jobApi.find(name), jobApi.runs(name)]), 0, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState<"" | "delete" | "stop" | "run" | "skip">("");
+  const [edited, setEdited] = useState<Job | null>(null);
+  const { value, problem } = usePolled("job " + name, () => Promise.all([jobApi.find(name), jobApi.runs(name), jobApi.hasOpenRuns(name)]), 0, POLL_INTERVAL_MS);
   const job = value?.[0];
   const runs = value?.[1] ?? [];
+  const hasOpenRuns = value?.[2] ?? false;
   const close = () => setOpenDialog("");
-  const remove = async () => {
+  const remove = async (fields: FormData) => {
     await jobApi.remove(name);
-    location.hash = link("jobs");
+    if (fields.has("stopRuns")) {
+      await jobApi.stopRuns(name, verbatim("its job was deleted"));
+    }
+    location.hash = linkBack("jobs");
   };
   return (
     <>
       <ResourceHeading name={name} up={linkBack("jobs")} upLabel={t("All jobs")}>
+        {hasOpenRuns && live.canWrite && <button type="button" onClick={() => setOpenDialog("stop")}>{t("Stop runs…")}</button>}
         {job !== undefined && live.canWrite && (
           <>
             {job.parked && <button type="button" onClick={() => setOpenDialog("run")}>{t("Run…")}</button>}
             {job.parked && <button type="button" onClick={() => setOpenDialog("skip")}>{t("Skip…")}</button>}
-            <button type="button" onClick={() => setOpenDialog("edit")}>{t("Edit…")}</button>
+            <button type="button" onClick={() => setEdited(job)}>{t("Edit…")}</button>
             <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>{t("Delete…")}</button>
           </>
         )}
@@ -90,7 +96,6 @@ function JobPage({ name }: { name: string }) {
           <PayloadViewer title={t("Payload")} value={job.payload} encoding="text" />
           <h2>{t("Recent runs")}</h2>
           {runs.length === 0 ? <p class="panel notice">{t("No recent runs.")}</p> : <TransactionRows items={runs} />}
-          {openDialog === "edit" && <JobDialog job={job} close={close} />}
           {(openDialog === "run" || openDialog === "skip") && (
             <Dialog title={t("Resolve job {name}", { name: plainText(name) })} action={openDialog === "run" ? t("Run") : t("Skip")} danger close={close} run={() => jobApi.resolve(openDialog, name)}>
               <p>{t("It may have run after the backup. Look that up in your service first.")}</p>
@@ -98,23 +103,30 @@ function JobPage({ name }: { name: string }) {
           )}
           {openDialog === "delete" && (
             <Dialog title={t("Delete job {name}", { name: plainText(name) })} action={t("Delete")} danger close={close} run={remove}>
-              <p>{t("It will not run again. A run that has started continues.")}</p>
+              <p>{t("It will not run again. A run that has started is retried until it succeeds, unless you stop it.")}</p>
+              <Check label={t("Stop its unfinished runs")} name="stopRuns" on />
             </Dialog>
           )}
         </>
+      )}
+      {edited !== null && <JobDialog job={edited} hasOpenRuns={hasOpenRuns} close={() => setEdited(null)} />}
+      {openDialog === "stop" && (
+        <Dialog title={t("Stop the runs of {name}", { name: plainText(name) })} action={t("Stop")} danger close={close} run={() => jobApi.stopRuns(name, verbatim("stopped in the console"))}>
+          <p>{t("The unfinished runs fail, and are not retried. The schedule stays.")}</p>
+        </Dialog>
       )}
     </>
   );
 }
 
-function JobDialog({ job, close }: { job: Job | null; close: () => void }) {
+function JobDialog({ job, hasOpenRuns = false, close }: { job: Job | null; hasOpenRuns?: boolean; close: () => void }) {
   const save = async (fields: FormData) => {
     const text = (field: string) => textOf(fields, field).trim();
     const name = job?.name ?? text("name");
-    if (job === null && (await jobApi.find(name)) !== undefined) {
-      throw new InputError(t("A job with this name already exists."));
+    await jobApi.put(name, job, { schedule: text("schedule"), zone: text("zone"), target: text("target"), payload: editedTextOf(fields, "payload", job?.payload ?? "") });
+    if (fields.has("stopRuns")) {
+      await jobApi.stopRuns(name, verbatim("its job was changed"));
     }
-    await jobApi.put(name, { schedule: text("schedule"), zone: text("zone"), target: text("target"), payload: editedTextOf(fields, "payload", job?.payload ?? "") });
     location.hash = link("jobs", name);
   };
   return (
@@ -126,6 +138,7 @@ function JobDialog({ job, close }: { job: Job | null; close: () => void }) {
       </div>
       <Field label={t("Target")} name="target" value={job?.target} required placeholder={verbatim("lb://billing/close-day")} />
       <Field label={t("Payload")} name="payload" value={job?.payload ?? "{}"} rows={5} />
+      {hasOpenRuns && <Check label={t("Stop its unfinished runs, which keep their old target and payload")} name="stopRuns" />}
     </Dialog>
   );
 }

@@ -133,7 +133,7 @@ export function Quotas() {
         throw new InputError(t("{name} must be a number.", { name: RATES[key] }));
       }
     }
-    await topicApi.putQuota(quota);
+    await topicApi.putQuota(edited ?? {}, quota);
     setEpoch(epoch + 1);
   };
   const columns: Column<ClientQuota>[] = [
@@ -150,7 +150,7 @@ export function Quotas() {
         <button type="button" onClick={() => setEdited({})}>{t("Set quota…")}</button>
       </PolledList>
       {edited !== null && (
-        <Dialog title={t("Set quota")} action={t("Save")} close={() => setEdited(null)} run={save}>
+        <Dialog title={t("Set quota")} scope="" action={t("Save")} close={() => setEdited(null)} run={save}>
           {isNew ? (
             <div class="pairs">
               <Field label={t("User")} name="user" placeholder={t("any")} suggestions={[DEFAULT]} />

@@ -1,7 +1,8 @@
 import { useEffect, useReducer } from "preact/hooks";
 import { api, ApiError, type Change, type Event, type History, type Instance, type Overview, type Protection, type Session } from "./api";
 import { selectNamespace } from "./api/call";
-import { requestedNamespace } from "./hash-router";
+import { hasDraft, releaseDraft } from "./draft";
+import { requestedNamespace, setLinkedNamespace } from "./hash-router";
 
 type MaybeNumber = number | null;
 
@@ -23,7 +24,8 @@ export interface Sample {
 /** `receivedMs` uses the browser's clock, which may differ from the node's. */
 export type ReceivedChange = Change & { receivedMs: number };
 
-export type Connection = "connecting" | "live" | "lost" | "signed-out";
+/** It is `expired` if the session has ended while the page has a draft, which stays until the user signs in again. */
+export type Connection = "connecting" | "live" | "lost" | "expired" | "signed-out";
 
 const POLL_INTERVAL_MS = 1_000;
 const HISTORY = 300;
@@ -109,6 +111,7 @@ export class Live {
     const namespace = candidates.find((each) => each !== "" && (bound.length === 0 || bound.includes(each))) ?? this.home;
     this.selectedBy = user;
     selectNamespace(namespace === home ? "" : namespace);
+    setLinkedNamespace(namespace === "default" && this.home === "default" ? "" : namespace);
     this.choose(namespace);
   }
 
@@ -155,6 +158,11 @@ export class Live {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
   }
 
+  /** Whether the user is restricted to some namespaces. */
+  get isBound(): boolean {
+    return (this.session?.namespaces.length ?? 0) > 0;
+  }
+
   /** Whether the user may see only status and metrics. */
   get isMonitor(): boolean {
     return this.session?.role === "MONITOR";
@@ -198,7 +206,12 @@ export class Live {
         return;
       }
       if (failure instanceof ApiError && failure.status === 401) {
-        this.requireSignIn();
+        if (hasDraft()) {
+          this.connection = "expired";
+          this.notify();
+        } else {
+          this.requireSignIn();
+        }
         return;
       }
       this.connection = "lost";
@@ -257,7 +270,8 @@ export class Live {
     }
   }
 
-  private requireSignIn() {
+  requireSignIn() {
+    releaseDraft();
     clearTimeout(this.timer);
     this.closeEvents();
     this.connection = "signed-out";

@@ -1,15 +1,17 @@
 import { Fragment } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { api, type Queue, type QueuedMessage } from "./api";
+import { DeadLetterTag } from "./dead-letters";
 import { errorMessage } from "./dialog";
 import { bytes, count, dateTime, timeOfDay } from "./format";
-import { clauses, t } from "./i18n";
+import { setViewParams, useHashLocation } from "./hash-router";
+import { t } from "./i18n";
+import { WholePayload } from "./payload-viewer";
 import { onRowKeyDown } from "./search";
-import { indented } from "./json";
-import { FieldTable, Payload, Text } from "./text";
+import { FieldTable, Text } from "./text";
 
 const SHOWN_BYTES = 16 << 10;
-const ENVELOPE_FIELDS = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated"]);
+const ENVELOPE_FIELDS = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated", "sequence", "decoded"]);
 
 interface PeekResult {
   atMs: number;
@@ -21,17 +23,18 @@ interface PeekResult {
 
 /**
  * Peeks at the next messages of a queue without consuming or marking them. It reads payloads, so it
- * runs only on request.
+ * runs only on request, and again when `epoch` increases.
  */
-export function Messages({ queue }: { queue: Queue }) {
+export function Messages({ queue, epoch, move }: { queue: Queue; epoch: number; move: MessageProps["move"] }) {
   const [result, setResult] = useState<PeekResult | null>(null);
   const [limit, setLimit] = useState(10);
   const [problem, setProblem] = useState("");
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
-  const [find, setFind] = useState("");
+  const [find, setFind] = useState(useHashLocation().params.get("containing") ?? "");
   const [busy, setBusy] = useState(false);
-  const peek = async (event: SubmitEvent) => {
-    event.preventDefault();
+  const peek = async (event?: SubmitEvent) => {
+    event?.preventDefault();
+    setViewParams({ containing: find }, false);
     setBusy(true);
     try {
       const { items, looked } = await api.peek(queue.vhost, queue.name, limit, SHOWN_BYTES, find);
@@ -43,6 +46,7 @@ export function Messages({ queue }: { queue: Queue }) {
     }
     setBusy(false);
   };
+  useEffect(() => void (result !== null && peek()), [epoch]);
   const toggle = (at: number) => {
     const next = new Set(open);
     if (!next.delete(at)) {
@@ -119,7 +123,7 @@ export function Messages({ queue }: { queue: Queue }) {
             </thead>
             <tbody>
               {result.items.map((each, at) => (
-                <Message key={at} message={each} open={open.has(at)} toggle={() => toggle(at)} />
+                <Message key={each.sequence} queue={queue} move={move} message={each} open={open.has(at)} toggle={() => toggle(at)} />
               ))}
             </tbody>
           </table>
@@ -131,12 +135,15 @@ export function Messages({ queue }: { queue: Queue }) {
 }
 
 interface MessageProps {
+  queue: Queue;
+  /** Absent if messages cannot be moved out of the queue. */
+  move: ((message: QueuedMessage) => void) | undefined;
   message: QueuedMessage;
   open: boolean;
   toggle: () => void;
 }
 
-function Message({ message, open, toggle }: MessageProps) {
+function Message({ queue, move, message, open, toggle }: MessageProps) {
   return (
     <Fragment>
       <tr>
@@ -144,7 +151,9 @@ function Message({ message, open, toggle }: MessageProps) {
         <th scope="row" class="name">
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
             <span>
-              {message.encoding === "base64" ? (
+              {message.decoded !== undefined ? (
+                <Text value={JSON.stringify(message.decoded)} max={100} />
+              ) : message.encoding === "base64" ? (
                 <span class="faint">{t("{size} of binary data", { size: bytes(message.bytes) })}</span>
               ) : (
                 <Text value={message.payload} max={100} />
@@ -152,7 +161,7 @@ function Message({ message, open, toggle }: MessageProps) {
             </span>
           </button>
           {message.redelivered && <span class="tag">{t("redelivered")}</span>}
-          {message.headers?.["x-death"] !== undefined && <span class="tag warn">{t("dead letter")}</span>}
+          <DeadLetterTag message={message} />
         </th>
         <td class="name" data-label={t("exchange")}>{message.exchange === "" ? <span class="faint">{t("default")}</span> : <Text value={message.exchange} />}</td>
         <td class="name" data-label={t("key")}>{message.routingKey === "" ? <span class="faint">{t("none")}</span> : <Text value={message.routingKey} />}</td>
@@ -161,7 +170,7 @@ function Message({ message, open, toggle }: MessageProps) {
       {open && (
         <tr class="more-of">
           <td colSpan={5}>
-            <MessageDetails message={message} />
+            <MessageDetails queue={queue} move={move} message={message} />
           </td>
         </tr>
       )}
@@ -169,7 +178,7 @@ function Message({ message, open, toggle }: MessageProps) {
   );
 }
 
-function MessageDetails({ message }: { message: QueuedMessage }) {
+function MessageDetails({ queue, move, message }: Pick<MessageProps, "queue" | "move" | "message">) {
   const properties: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(message)) {
     if (!ENVELOPE_FIELDS.has(name)) {
@@ -180,26 +189,17 @@ function MessageDetails({ message }: { message: QueuedMessage }) {
     properties[t("requeued")] = t("{count} times", { count: count(message.returns) });
   }
   const headers = message.headers ?? {};
-  const [asSent, setAsSent] = useState(false);
-  const json = message.encoding === "text" ? indented(message.payload) : null;
   return (
     <div class="whole">
+      <WholePayload title={t("Payload")} start={message} load={() => api.wholeMessage(queue.vhost, queue.name, message.sequence)}>
+        {({ decoded }) => decoded !== undefined && <FieldTable fields={decoded} typed />}
+      </WholePayload>
       <div>
-        <h3>
-          {clauses(message.encoding === "base64" ? t("Payload in base64") : t("Payload"), message.truncated && t("the first {size} of {total}", { size: bytes(SHOWN_BYTES), total: bytes(message.bytes) }))}
-          {json !== null && (
-            <button type="button" class="inline" aria-pressed={asSent} onClick={() => setAsSent(!asSent)}>
-              {t("Raw")}
-            </button>
-          )}
-        </h3>
-        {message.payload === "" ? <p class="faint">{t("empty")}</p> : <Payload value={asSent || json === null ? message.payload : json} max={8 * SHOWN_BYTES} />}
-      </div>
-      <div>
+        {move !== undefined && <div class="buttons"><button type="button" onClick={() => move(message)}>{t("Move this message…")}</button></div>}
         <h3>{t("Properties")}</h3>
         {Object.keys(properties).length === 0 ? <p class="faint">{t("none")}</p> : <FieldTable fields={properties} />}
         <h3>{t("Headers")}</h3>
-        {Object.keys(headers).length === 0 ? <p class="faint">{t("none")}</p> : <FieldTable fields={headers} />}
+        {Object.keys(headers).length === 0 ? <p class="faint">{t("none")}</p> : <FieldTable fields={headers} typed />}
       </div>
     </div>
   );

@@ -13,13 +13,19 @@ const POLL_INTERVAL_MS = 5_000;
  * Returns the namespace of all pages. It is kept in the URL unless it is the user's home, so that a
  * reload or a shared link shows the same data.
  */
-export function useSelectedNamespace(): string {
+export function useSelectedNamespace(page: string): string {
   // Before the page renders, because it requests its data as soon as it is mounted.
   live.followUrl();
   useEffect(() => {
     live.followUrl();
-    if (live.session !== null && (requestedNamespace() || live.home) !== live.namespace) {
+    if (live.session === null || (requestedNamespace() || live.home) === live.namespace) {
+      return;
+    }
+    if (requestedNamespace() === "") {
       setViewParams({ namespace: live.namespace }, false);
+    } else {
+      // The user may not open the linked resource, and must not get its own of the same name instead.
+      location.replace(linkWithParams({ namespace: live.namespace }, page));
     }
   });
   return live.namespace;

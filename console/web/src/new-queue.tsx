@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { link } from "./hash-router";
-import { api } from "./api";
+import { api, hasChanged } from "./api";
 import { Dialog } from "./dialog";
 import { argumentsOf, Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
 import { t } from "./i18n";
@@ -18,12 +18,12 @@ export function NewQueue({ vhost, onResult, close }: Props) {
   const [type, setType] = useState("classic");
   const run = async (fields: FormData) => {
     const name = textOf(fields, "name");
-    const { changed } = await api.createQueue(vhost, name, {
+    const declaration = {
       durable: type !== "classic" || fields.has("durable"),
       autoDelete: fields.has("autoDelete"),
       arguments: { ...argumentsOf(settingsOf(fields)), ...(type === "classic" ? {} : { "x-queue-type": type }) },
-    });
-    if (changed === false) {
+    };
+    if (!(await hasChanged(api.createQueue(vhost, name, declaration)))) {
       onResult(t("The queue {name} already exists with these settings.", { name: plainText(name) }));
     } else {
       location.hash = link("queues", vhost, name);

@@ -39,6 +39,7 @@ export function NodeActions({ node, isLocal, onResult }: Props) {
       <button
         type="button"
         aria-label={node.drained ? t("Undrain {name}", { name: displayName }) : t("Drain {name}", { name: displayName })}
+        disabled={node.state !== "up" && !node.drained}
         title={node.drained ? "" : t("Transfers its leaderships to other nodes, so that it can be stopped without a failover. Lasts until it restarts.")}
         onClick={() =>
           run(

@@ -5,7 +5,7 @@ import { fromNode, t, tx } from "./i18n";
 import { useLive } from "./live";
 import { NoService } from "./banners";
 import { OverviewTiles } from "./overview-tiles";
-import { TimeRangeTitle, useMetricHistory } from "./time-range";
+import { TimeRangeTitle, useMetricHistory, type MetricHistory } from "./time-range";
 import { Plot } from "./plot";
 import { MemoryUse } from "./memory-use";
 import { ProtocolCards } from "./protocols";
@@ -87,8 +87,51 @@ export function Overview() {
           inBytes
         />
       </div>
+      {!overview.messaging.hidden && <QueueHistory metrics={metrics} />}
       <RaftGroups groups={overview.groups} />
       <MemoryUse memory={overview.memory} />
+    </>
+  );
+}
+
+function QueueHistory({ metrics }: { metrics: MetricHistory }) {
+  return (
+    <>
+      <h2>{t("Queues of all virtual hosts")}</h2>
+      <div class="plots four">
+        <Plot
+          title={t("Ready")}
+          hint={t("Messages ready for delivery in all queues")}
+          {...metrics}
+          value={(s) => s.ready}
+          format={count}
+          minScale={10}
+        />
+        <Plot
+          title={t("Unacked")}
+          hint={t("Messages delivered but not yet acknowledged")}
+          {...metrics}
+          value={(s) => s.unacked}
+          format={count}
+          minScale={10}
+        />
+        <Plot
+          title={t("Published on this node")}
+          hint={t("Messages accepted by the queues that this node leads; a message routed to three queues counts three times")}
+          {...metrics}
+          value={(s) => s.publishedPerS}
+          format={perSecond}
+          minScale={1}
+        />
+        <Plot
+          title={t("Delivered by this node")}
+          hint={t("Messages delivered from the queues that this node leads")}
+          {...metrics}
+          value={(s) => s.deliveredPerS}
+          format={perSecond}
+          minScale={1}
+        />
+      </div>
     </>
   );
 }

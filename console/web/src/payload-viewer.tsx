@@ -1,4 +1,7 @@
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { errorMessage, InputError } from "./dialog";
+import { DownloadButton } from "./download-button";
 import { t } from "./i18n";
 import { indented } from "./json";
 import { Payload } from "./text";
@@ -24,9 +27,46 @@ function hexDump(bytes: Uint8Array): string {
   return dump;
 }
 
-/** Shows a payload as formatted JSON, as it is, or as a hex dump. */
-export function PayloadViewer({ title, value, encoding }: { title: string; value: string; encoding: string }) {
-  const json = encoding === "text" ? indented(value) : null;
+export interface Content {
+  payload: string;
+  encoding: string;
+  truncated: boolean;
+}
+
+/**
+ * Shows the start of a payload, and loads the rest on request.
+ *
+ * @param load returns nothing if the message is gone
+ * @param children renders what else the loaded message has
+ */
+export function WholePayload<T extends Content>({ title, start, load, children }: { title: string; start: T; load: () => Promise<T | undefined>; children?: (content: T) => ComponentChildren }) {
+  const [content, setContent] = useState(start);
+  const [problem, setProblem] = useState("");
+  const loadWhole = async () => {
+    try {
+      const whole = await load();
+      if (whole === undefined || whole.truncated) {
+        throw new InputError(t("The value has changed, or is too large to load whole. Use a client."));
+      }
+      setContent(whole);
+      setProblem("");
+    } catch (failure) {
+      setProblem(errorMessage(failure));
+    }
+  };
+  return (
+    <div class="stack">
+      {children?.(content)}
+      <PayloadViewer title={title} value={content.payload} encoding={content.encoding} isWhole={!content.truncated} />
+      {content.truncated && <p>{t("This is only the start.")} <button type="button" onClick={() => void loadWhole()}>{t("Load whole value")}</button></p>}
+      {problem !== "" && <p class="bad" role="alert">{problem}</p>}
+    </div>
+  );
+}
+
+/** Shows a payload as formatted JSON, as it is, or as a hex dump. One that is longer than the viewer can still be downloaded. */
+export function PayloadViewer({ title, value, encoding, isWhole = true }: { title: string; value: string; encoding: string; isWhole?: boolean }) {
+  const json = encoding !== "base64" ? indented(value) : null;
   const views = encoding === "base64" ? [HEX, "Base64"] : json === null ? [TEXT, HEX] : ["JSON", TEXT, HEX];
   const [chosen, setChosen] = useState("");
   const view = views.includes(chosen) ? chosen : views[0];
@@ -39,6 +79,7 @@ export function PayloadViewer({ title, value, encoding }: { title: string; value
             <button key={each} type="button" aria-pressed={each === view} onClick={() => setChosen(each)}>{each}</button>
           ))}
         </div>
+        {isWhole && <DownloadButton name="value.bin" load={async () => new Blob([bytesOf(value, encoding)])} />}
       </header>
       <Payload value={view === "JSON" ? json! : view === HEX ? hexDump(bytesOf(value, encoding)) : value} max={MAX_SHOWN_CHARACTERS} />
     </div>

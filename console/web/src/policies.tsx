@@ -8,6 +8,7 @@ import { live, useLive } from "./live";
 import { VhostSelector } from "./paging";
 import { plainText, Text } from "./text";
 import { StatusMessage } from "./status-message";
+import { literalOf } from "./typed-values";
 
 const POLL_INTERVAL_MS = 3_000;
 
@@ -124,7 +125,7 @@ export function Policies({ vhost }: { vhost: string }) {
 
 function shown(definition: Fields): string {
   return Object.entries(definition)
-    .map(([name, value]) => `${name} = ${typeof value === "string" ? value : JSON.stringify(value)}`)
+    .map(([name, value]) => `${name} = ${literalOf(value)}`)
     .join(", ");
 }
 
@@ -134,19 +135,23 @@ interface FormProps {
   policy: Partial<Policy>;
   /** An explanation to show if the policy is for a single queue. */
   about?: string;
+  /** Throws if the settings would not have their effect. */
+  check?: (definition: Fields) => void;
   onResult: (what: string) => void;
   close: () => void;
 }
 
-export function PolicyForm({ vhost, policy, about, onResult, close }: FormProps) {
+export function PolicyForm({ vhost, policy, about, check, onResult, close }: FormProps) {
   const isNew = policy.vhost === undefined;
   const run = async (fields: FormData) => {
     const name = isNew ? textOf(fields, "name") : policy.name!;
-    await api.putPolicy(vhost, name, {
+    const definition = settingsOf(fields);
+    check?.(definition);
+    await api.putPolicy(vhost, name, isNew ? null : policy, {
       pattern: textOf(fields, "pattern"),
       applyTo: textOf(fields, "applyTo"),
       priority: Number(textOf(fields, "priority") || 0),
-      definition: settingsOf(fields),
+      definition,
       operator: policy.operator ?? fields.has("operator"),
     });
     onResult(isNew ? t("The policy {name} is in effect.", { name: plainText(name) }) : t("The policy {name} was updated.", { name: plainText(name) }));

@@ -1,7 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ApiError } from "./api";
+import { hasDraft } from "./draft";
 
 const MIN_INTERVAL_MS = 250;
+const NOT_FOUND_INTERVAL_MS = 3_000;
 
 interface Polled<T> {
   value: T | null;
@@ -14,7 +16,7 @@ interface Polled<T> {
 /**
  * Returns the latest result of `read`.
  *
- * Reads again when `epoch` increases, and every `intervalMs` if that is set and the resource exists.
+ * Reads again when `epoch` increases, and every `intervalMs` if that is set, except behind a draft.
  * Changes in quick succession cause one request. A response for a previous `key` is discarded.
  */
 export function usePolled<T>(key: string, read: () => Promise<T>, epoch: number, intervalMs?: number): Polled<T> {
@@ -90,7 +92,7 @@ class Poller {
   }
 
   private async now() {
-    if (this.lastMs > 0 && (changes > 0 || performance.now() - changedMs < MIN_INTERVAL_MS)) {
+    if (this.lastMs > 0 && (changes > 0 || hasDraft() || performance.now() - changedMs < MIN_INTERVAL_MS)) {
       this.in(MIN_INTERVAL_MS);
       return;
     }
@@ -120,8 +122,8 @@ class Poller {
     if (this.pending) {
       this.pending = false;
       this.requestPoll();
-    } else if (this.intervalMs !== undefined && !notFound) {
-      this.in(this.intervalMs);
+    } else if (this.intervalMs !== undefined) {
+      this.in(notFound ? Math.max(this.intervalMs, NOT_FOUND_INTERVAL_MS) : this.intervalMs);
     }
   }
 }

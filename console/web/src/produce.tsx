@@ -58,7 +58,7 @@ export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
       <div class="pairs">
         <Field label={t("Key")} name="recordKey" value={copyOf?.key ?? ""} placeholder={t("none")} />
         <Choice label={t("Key format")} name="keyFormat" value={copyOf?.keyEncoding ?? "text"} choices={{ text: t("Text"), base64: "Base64" }} />
-        <Field label={t("Partition")} name="toPartition" type="number" min={0} max={topic.partitions.length - 1} placeholder={t("by key")} />
+        <Field label={t("Partition")} name="toPartition" type="number" value={copyOf?.partition} min={0} max={topic.partitions.length - 1} placeholder={t("by key")} />
         <Choice label={t("Value format")} name="format" value={copyOf?.payload === null ? "tombstone" : (copyOf?.encoding ?? "text")} choices={{ text: t("Text"), json: "JSON", base64: "Base64", tombstone: t("Tombstone (no value)") }} />
       </div>
       <Field label={t("Value")} name="value" rows={9} value={copyOf?.payload ?? ""} />

@@ -1,9 +1,10 @@
 import { api } from "./api";
 import { Dialog } from "./dialog";
-import { textOf, parseTypedLines } from "./forms";
+import { textOf } from "./forms";
 import { pluralize } from "./format";
 import { t, tx } from "./i18n";
 import { Text } from "./text";
+import { parseTypedLines } from "./typed-values";
 
 interface Props {
   vhost: string;
@@ -52,6 +53,7 @@ export function Publish({ vhost, exchange, routingKey, onResult, close }: Props)
       <label>
         {t("Headers")}
         <textarea name="headers" rows={2} placeholder={t("name=value, one per line")} spellcheck={false} />
+        <small>{t('1234 is a number, and 01234 and "1234" are text.')}</small>
       </label>
       <label class="check">
         <input name="persistent" type="checkbox" defaultChecked /> {t("Persistent")}

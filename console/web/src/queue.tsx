@@ -1,39 +1,27 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
+import { DeadLetterWarning } from "./dead-letters";
 import { link, linkBack } from "./hash-router";
-import { api, ApiError, type Consumer, type Policy, type Queue as QueueInfo } from "./api";
+import { api, type Consumer, type Fields, type Policy, type Queue as QueueInfo, type QueuedMessage } from "./api";
 import { Bindings } from "./bindings";
-import { Dialog } from "./dialog";
+import { Dialog, InputError } from "./dialog";
 import { ago, bytes, count, pluralize, span } from "./format";
 import { fromNode, t, tx } from "./i18n";
+import { MoveMessages } from "./move-messages";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { Messages } from "./messages";
 import { Tile } from "./page-parts";
 import { FIRST_PAGE, useScrollToTop } from "./paging";
-import { Plot } from "./plot";
 import { PolicyForm } from "./policies";
 import { Publish } from "./publish";
+import { QueuePlots } from "./queue-plots";
 import { perSecond, Tags } from "./queues";
 import { FieldTable, Text, plainText } from "./text";
 import { StatusMessage } from "./status-message";
+import { literalOf } from "./typed-values";
 
 const POLL_INTERVAL_MS = 1_000;
 const SLOW_POLL_INTERVAL_MS = 3_000;
-const HISTORY = 300;
-const MOVE_BATCH_SIZE = 10_000;
-
-type Sample = QueueInfo & { atMs: number };
-
-/** Collects samples of a queue's stats while the page is open. */
-function useHistory(queue: QueueInfo | null): Sample[] {
-  const [history, setHistory] = useState<Sample[]>([]);
-  useEffect(() => {
-    if (queue !== null) {
-      setHistory((before) => [...before.slice(1 - HISTORY), { ...queue, atMs: Date.now() }]);
-    }
-  }, [queue]);
-  return history;
-}
 
 type OpenDialog = "" | "limits" | "purge" | "delete" | "move" | "publish";
 
@@ -41,11 +29,20 @@ type OpenDialog = "" | "limits" | "purge" | "delete" | "move" | "publish";
 export function Queue({ vhost, name }: { vhost: string; name: string }) {
   useScrollToTop();
   useLive();
-  const { value: queue, notFound } = usePolled(`queue ${vhost}/${name}`, () => api.queue(vhost, name), 0, POLL_INTERVAL_MS);
-  const history = useHistory(queue);
+  const { value: queue, notFound, problem } = usePolled(`queue ${vhost}/${name}`, () => api.queue(vhost, name), 0, POLL_INTERVAL_MS);
   const [openDialog, setOpenDialog] = useState<OpenDialog>("");
   const [statusText, setStatusText] = useState("");
+  const [movedMessage, setMovedMessage] = useState<QueuedMessage>();
+  const [changes, setChanges] = useState(0);
   const close = () => setOpenDialog("");
+  const onMessagesChanged = (what: string) => {
+    setStatusText(what);
+    setChanges((n) => n + 1);
+  };
+  const move = (message?: QueuedMessage) => {
+    setMovedMessage(message);
+    setOpenDialog("move");
+  };
   const canWrite = live.canWrite;
   return (
     <div class="listing">
@@ -74,7 +71,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
                 </button>
                 {queue.type !== "stream" && (
                   <>
-                    <button type="button" onClick={() => setOpenDialog("move")}>
+                    <button type="button" onClick={() => move()}>
                       {t("Move messages…")}
                     </button>
                     <button type="button" class="danger" onClick={() => setOpenDialog("purge")}>
@@ -91,25 +88,26 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
         )}
       </div>
       <StatusMessage text={statusText} />
-      {notFound ? (
-        <p class="panel notice">{t("This queue does not exist.")}</p>
+      {notFound || problem !== "" ? (
+        <p class="panel notice">{problem || t("This queue does not exist.")}</p>
       ) : (
         queue !== null && (
           <>
+            <DeadLetterWarning queue={queue} />
             <Tiles queue={queue} />
-            <Plots history={history} />
+            <QueuePlots current={queue} />
             <div class="columns">
               <Consumers queue={queue} />
               <BindingsOf queue={queue} onResult={setStatusText} />
               <Replicas queue={queue} />
               <Settings queue={queue} />
             </div>
-            {canWrite && <Messages queue={queue} />}
+            {canWrite && <Messages queue={queue} epoch={changes} move={queue.exclusive || queue.type === "stream" ? undefined : move} />}
           </>
         )
       )}
       {openDialog === "publish" && queue !== null && (
-        <Publish vhost={vhost} exchange="" routingKey={name} onResult={setStatusText} close={close} />
+        <Publish vhost={vhost} exchange="" routingKey={name} onResult={onMessagesChanged} close={close} />
       )}
       {openDialog === "limits" && queue !== null && <Limits queue={queue} onResult={setStatusText} close={close} />}
       {openDialog === "purge" && queue !== null && (
@@ -120,7 +118,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           close={close}
           run={async () => {
             const { messages } = await api.purgeQueue(vhost, name);
-            setStatusText(t("{messages} purged.", { messages: pluralize(messages, "message") }));
+            onMessagesChanged(t("{messages} purged.", { messages: pluralize(messages, "message") }));
           }}
         >
           <p>
@@ -145,7 +143,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           </p>
         </Dialog>
       )}
-      {openDialog === "move" && queue !== null && <Move queue={queue} onResult={setStatusText} close={close} />}
+      {openDialog === "move" && queue !== null && <MoveMessages queue={queue} message={movedMessage} onResult={onMessagesChanged} close={close} />}
     </div>
   );
 }
@@ -179,44 +177,6 @@ function lag(queue: QueueInfo): string {
     return "";
   }
   return gain > 0.01 ? t("empty in {duration}", { duration: ago((queue.ready / gain) * 1_000) }) : t("not shrinking");
-}
-
-function Plots({ history }: { history: Sample[] }) {
-  return (
-    <>
-      <h2 class="span">
-        {t("Last five minutes")}
-        {history.length < HISTORY && <small>{t("recorded while this page is open")}</small>}
-      </h2>
-      <div class="plots four">
-        <Plot title={t("Ready")} hint={t("Messages ready for delivery")} history={history} value={(s) => s.ready} format={count} minScale={10} />
-        <Plot
-          title={t("Unacked")}
-          hint={t("Messages delivered but not yet acknowledged")}
-          history={history}
-          value={(s) => s.unacked}
-          format={count}
-          minScale={10}
-        />
-        <Plot
-          title={t("Published")}
-          hint={t("Messages accepted by the queue")}
-          history={history}
-          value={(s) => s.publishRate}
-          format={perSecond}
-          minScale={1}
-        />
-        <Plot
-          title={t("Delivered")}
-          hint={t("Messages delivered to consumers")}
-          history={history}
-          value={(s) => s.deliverRate}
-          format={perSecond}
-          minScale={1}
-        />
-      </div>
-    </>
-  );
 }
 
 function Consumers({ queue }: { queue: QueueInfo }) {
@@ -358,7 +318,7 @@ function Settings({ queue }: { queue: QueueInfo }) {
           {Object.keys(declared).length > 0 && (
             <>
               <p class="caption">{t("Declared arguments")}</p>
-              <FieldTable fields={declared} />
+              <FieldTable fields={declared} typed />
             </>
           )}
         </div>
@@ -421,7 +381,19 @@ function Limits({ queue, onResult, close }: { queue: QueueInfo; onResult: (what:
     : present === undefined
       ? t("A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies.")
       : t("The policy {name} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.", { name: plainText(present.name) });
-  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} onResult={onResult} close={close} />;
+  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} check={(definition) => rejectOverridden(queue, policy.definition ?? {}, definition)} onResult={onResult} close={close} />;
+}
+
+/** Fails if a declared argument would take precedence over a setting that the user has changed. */
+function rejectOverridden({ type, arguments: declared }: QueueInfo, before: Fields, definition: Fields) {
+  for (const [name, value] of Object.entries(definition)) {
+    const argument = declared["x-" + name];
+    const isPolicyFirst = type === "stream" || (type === "quorum" && name === "overflow");
+    const isOverridden = typeof argument === "string" ? argument !== value : typeof argument === "number" && typeof value === "number" && argument < value;
+    if (isOverridden && !isPolicyFirst && value !== before[name]) {
+      throw new InputError(t("The queue was declared with {argument}, which takes precedence over a policy. Only a new queue can have another value.", { argument: plainText(`x-${name}=${literalOf(argument)}`) }));
+    }
+  }
 }
 
 /** Returns an unused policy name based on the queue's name, so that no policy is overwritten. */
@@ -432,75 +404,4 @@ function freeName(queue: string, policies: Policy[]): string {
     name = `${queue}-${n}`;
   }
   return name;
-}
-
-/** Moves messages to another queue. For dead letters, it suggests their original queue. */
-function Move({ queue, onResult, close }: { queue: QueueInfo; onResult: (what: string) => void; close: () => void }) {
-  const [target, setTarget] = useState("");
-  const [isDeadLetter, setIsDeadLetter] = useState(false);
-  const [progress, setProgress] = useState("");
-  const closed = useRef(false);
-  useEffect(() => {
-    api.peek(queue.vhost, queue.name, 1, 1).then(
-      ({ items }) => {
-        const from = items[0]?.headers?.["x-first-death-queue"];
-        if (typeof from === "string" && from !== queue.name) {
-          setTarget((now) => now || from);
-          setIsDeadLetter(true);
-        }
-      },
-      () => {
-        // No target is suggested.
-      },
-    );
-    return () => {
-      closed.current = true;
-    };
-  }, []);
-  const run = async (fields: FormData) => {
-    const openDialog = Number(fields.get("limit") || Infinity);
-    let all = openDialog;
-    let moved = 0;
-    let stopped = "";
-    while (moved < all && stopped === "" && !closed.current) {
-      const part = await api.move(queue.vhost, queue.name, target, Math.min(MOVE_BATCH_SIZE, all - moved));
-      // The ready count of the first call caps the total, so a message that returns is not moved
-      // again.
-      all = moved === 0 ? Math.min(openDialog, part.ready) : all;
-      moved += part.moved;
-      stopped = part.stopped;
-      setProgress(t("{count} of {total} moved", { count: count(moved), total: count(all) }));
-      if (part.moved === 0) {
-        break;
-      }
-    }
-    if (stopped !== "") {
-      throw new ApiError(409, t("{messages} moved before the move stopped: {stopped}", { messages: pluralize(moved, "message"), stopped }));
-    }
-    onResult(t("{messages} moved to {target}.", { messages: pluralize(moved, "message"), target: plainText(target) }));
-  };
-  return (
-    <Dialog title={t("Move messages")} action={t("Move")} close={close} run={run}>
-      <p>
-        {tx("Moves messages from the head of {name}, in order and unchanged.", { name: <Text value={queue.name} /> })}{" "}
-        {isDeadLetter && t("The first message is a dead letter, so its original queue is filled in as the target.")}
-      </p>
-      <label>
-        {t("Target queue")}
-        <input
-          name="target"
-          required
-          autocomplete="off"
-          spellcheck={false}
-          value={target}
-          onInput={(event) => setTarget(event.currentTarget.value)}
-        />
-      </label>
-      <label>
-        {t("Max messages")}
-        <input name="limit" type="number" min="1" placeholder={t("all {count}", { count: count(queue.ready) })} />
-      </label>
-      {progress !== "" && <p role="status">{progress}</p>}
-    </Dialog>
-  );
 }

@@ -7,8 +7,7 @@ import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { NewQueue } from "./new-queue";
 import { SortableHeading, Pager, useListControls, VhostSelector } from "./paging";
-import { TimeRangeTitle, useMetricHistory } from "./time-range";
-import { Plot } from "./plot";
+import { QueuePlots } from "./queue-plots";
 import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
 import { StatusMessage } from "./status-message";
@@ -19,8 +18,7 @@ export const perSecond = (n: number) => rateOf(figure(n));
 
 /** Lists the queues of a virtual host with their current stats. */
 export function Queues({ vhost }: { vhost: string }) {
-  const { overview } = useLive();
-  const metrics = useMetricHistory();
+  useLive();
   const [openDialog, setOpenDialog] = useState(false);
   const [statusText, setStatusText] = useState("");
   const list = useListControls("name");
@@ -34,9 +32,9 @@ export function Queues({ vhost }: { vhost: string }) {
     <div class="listing">
       <div class="title">
         <h1>{t("Queues")}</h1>
-        {overview !== null && (
+        {page !== null && (
           <p>
-            {clauses(pluralize(overview.messaging.queues, "queue"), pluralize(overview.messaging.consumers, "consumer"), t("{messages} ready", { messages: pluralize(overview.messaging.ready, "message") }))}
+            {clauses(pluralize(page.total, "queue"), pluralize(page.totals.consumers, "consumer"), t("{messages} ready", { messages: pluralize(page.totals.ready, "message") }))}
           </p>
         )}
         <VhostSelector page={["queues"]} vhost={vhost} />
@@ -49,41 +47,7 @@ export function Queues({ vhost }: { vhost: string }) {
       </div>
       {openDialog && <NewQueue vhost={vhost} onResult={setStatusText} close={() => setOpenDialog(false)} />}
       <StatusMessage text={statusText} />
-      <TimeRangeTitle />
-      <div class="plots four">
-        <Plot
-          title={t("Ready")}
-          hint={t("Messages ready for delivery in all queues")}
-          {...metrics}
-          value={(s) => s.ready}
-          format={count}
-          minScale={10}
-        />
-        <Plot
-          title={t("Unacked")}
-          hint={t("Messages delivered but not yet acknowledged")}
-          {...metrics}
-          value={(s) => s.unacked}
-          format={count}
-          minScale={10}
-        />
-        <Plot
-          title={t("Published on this node")}
-          hint={t("Messages accepted by the queues that this node leads; a message routed to three queues counts three times")}
-          {...metrics}
-          value={(s) => s.publishedPerS}
-          format={perSecond}
-          minScale={1}
-        />
-        <Plot
-          title={t("Delivered by this node")}
-          hint={t("Messages delivered from the queues that this node leads")}
-          {...metrics}
-          value={(s) => s.deliveredPerS}
-          format={perSecond}
-          minScale={1}
-        />
-      </div>
+      <QueuePlots current={page?.totals} />
       {notFound ? (
         <p class="panel notice">{t("This virtual host does not exist.")}</p>
       ) : problem !== "" ? (
@@ -158,6 +122,7 @@ export function Tags({ queue }: { queue: Queue }) {
           {t("down")}
         </span>
       )}
+      {queue.deadLetterProblem !== undefined && <span class="tag warn">{t("dead letters reach no queue")}</span>}
       {!queue.durable && <span class="tag">{t("not durable")}</span>}
       {queue.autoDelete && <span class="tag">{t("auto-delete")}</span>}
       {queue.exclusive && <span class="tag">{t("exclusive")}</span>}

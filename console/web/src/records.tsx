@@ -1,32 +1,25 @@
 import { useState } from "preact/hooks";
 import type { ScannedRecord, TopicScan } from "./api/schema";
 import { errorMessage } from "./dialog";
-import { bytes, count, dateTimeMs, pluralize } from "./format";
+import { bytes, count, dateTimeMs, pluralize, asInstant } from "./format";
 import { Check, Choice, Field, textOf } from "./forms";
 import { linkWithParams, setViewParams, useHashLocation } from "./hash-router";
 import { clauses, t, verbatim } from "./i18n";
-import { PayloadViewer, bytesOf } from "./payload-viewer";
+import { PayloadViewer } from "./payload-viewer";
 import { ProduceDialog } from "./produce";
 import { useRecordScan } from "./record-scan";
-import { saveFile } from "./save-file";
 import { onRowKeyDown } from "./search";
 import { StatusMessage } from "./status-message";
-import { Text } from "./text";
+import { Text, ExpandableText } from "./text";
 import { type TopicDetails, topicApi } from "./topic-api";
 
 const MAX_FIELD_BYTES = 4 << 20;
 const FILTERS = ["contains", "key", "partition", "order", "from", "uncommitted"];
 
-/** Converts a time without a zone, as the table shows it, from the browser's zone. */
-function withZone(from: string): string {
-  const local = /^\d{4}-\d\d-\d\d([ T][\d:.]+)?$/.exec(from);
-  const time = local === null ? NaN : Date.parse(local[1] === undefined ? from + "T00:00" : from.replace(" ", "T"));
-  return Number.isNaN(time) ? from : new Date(time).toISOString();
-}
-
 /** A backward scan starts before its offset, but the user expects to see the record that they named. */
 function startOf(from: string, backward: boolean): string {
-  return backward && /^\d+$/.test(from) ? String(BigInt(from) + 1n) : withZone(from) || (backward ? "latest" : "earliest");
+  const start = asInstant(from);
+  return backward && /^\d+$/.test(start) ? String(BigInt(start) + 1n) : start || (backward ? "latest" : "earliest");
 }
 
 /** Browses, searches and follows the records of all partitions, without affecting consumers. */
@@ -136,8 +129,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
   );
 }
 
-function FieldText({ value, encoding, absent = t("none"), max }: { value: string | null; encoding: string; absent?: string; max: number }) {
-  return value === null ? <span class="faint">{absent}</span> : <>{encoding === "base64" && <span class="faint">base64 </span>}<Text value={value} max={max} /></>;
+function FieldText({ value, encoding, absent = t("none"), max }: { value: string | null; encoding: string; absent?: string; max?: number }) {
+  return value === null ? <span class="faint">{absent}</span> : <>{encoding === "base64" && <span class="faint">base64 </span>}{max === undefined ? <ExpandableText value={value} /> : <Text value={value} max={max} />}</>;
 }
 
 function Row({ record, open, toggle }: { record: ScannedRecord; open: boolean; toggle: () => void }) {
@@ -170,23 +163,19 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
       setProblem(errorMessage(failure));
     }
   };
-  const download = () => {
-    saveFile(`${topic}-${partition}-${offset}.bin`, new Blob([bytesOf(payload ?? "", record.encoding)], { type: "application/octet-stream" }));
-  };
   return (
     <tr class="more-of">
       <td colSpan={6}>
         <div class="whole">
-          {payload === null ? <p class="faint">{t("A tombstone has no value.")}</p> : <PayloadViewer title={record.truncated ? t("Value of the truncated record") : t("Value")} value={payload} encoding={record.encoding} />}
+          {payload === null ? <p class="faint">{t("A tombstone has no value.")}</p> : <PayloadViewer title={record.truncated ? t("Value of the truncated record") : t("Value")} value={payload} encoding={record.encoding} isWhole={!record.truncated} />}
           <div>
             <div class="buttons">
               {record.truncated && <button type="button" onClick={() => void loadWhole()}>{t("Load whole record")}</button>}
               <button type="button" disabled={record.truncated} onClick={() => copy(record)}>{t("Produce a copy…")}</button>
-              <button type="button" disabled={record.truncated || payload === null} onClick={download}>{t("Download value")}</button>
             </div>
             {problem !== "" && <p class="bad" role="alert">{problem}</p>}
             <h3>{t("Key")}</h3>
-            <p><FieldText value={record.key} encoding={record.keyEncoding} max={2_000} /></p>
+            <p><FieldText value={record.key} encoding={record.keyEncoding} /></p>
             <h3>{t("Headers")}</h3>
             {record.headers.length === 0 && <p class="faint">{t("none")}</p>}
             <table class="fields">
@@ -194,7 +183,7 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
                 {record.headers.map((each, at) => (
                   <tr key={at}>
                     <th scope="row"><Text value={each.name} /></th>
-                    <td><FieldText value={each.value} encoding={each.encoding} max={2_000} /></td>
+                    <td><FieldText value={each.value} encoding={each.encoding} /></td>
                   </tr>
                 ))}
               </tbody>

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api } from "./api";
 import type { Route, RouteDetails, RoutePreview } from "./api/schema";
-import { Dialog } from "./dialog";
+import { Dialog, namespaceScope } from "./dialog";
 import { Field, textOf } from "./forms";
 import { link } from "./hash-router";
 import { t, verbatim } from "./i18n";
@@ -37,7 +37,7 @@ export function RouteEditor({ route, close }: { route: RouteDetails | null; clos
     return true;
   };
   return (
-    <Dialog title={route === null ? t("New route") : t("Edit route {id}", { id: plainText(route.id) })} action={isValid ? t("Save") : t("Review")} wide close={close} run={submit}>
+    <Dialog title={route === null ? t("New route") : t("Edit route {id}", { id: plainText(route.id) })} action={isValid ? t("Save") : t("Review")} scope={route === null ? undefined : namespaceScope(route.namespace)} wide close={close} run={submit}>
       <div class="whole halves">
         <div class="stack" onInput={() => setReviewed(null)}>
           {route === null && <Field label="ID" name="routeId" required />}

@@ -25,8 +25,8 @@ export function RouteHistory() {
     return versions === null && problem === "" ? null : <p class="panel notice">{problem || t("No changes yet.")}</p>;
   }
   const selected = chosen ?? latest;
-  // A user who is bound to namespaces sees only their own versions.
-  const seesAll = !live.session?.namespaces?.length;
+  // A user who is bound to namespaces sees only the versions that changed their routes.
+  const seesAll = !live.isBound;
   const columns: Column<RouteVersion>[] = [
     {
       title: t("Change"),
@@ -56,6 +56,7 @@ export function RouteHistory() {
         <Dialog
           title={t("Roll back to revision {to}", { to: rollback.to })}
           action={t("Roll back")}
+          scope=""
           danger
           wide
           close={() => setRollback(null)}

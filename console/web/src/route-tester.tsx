@@ -1,8 +1,10 @@
 import { useState } from "preact/hooks";
-import { api, ApiError, type RouteExplanation } from "./api";
+import { api, type RouteExplanation } from "./api";
+import { errorMessage, InputError } from "./dialog";
 import { textOf } from "./forms";
 import { count } from "./format";
 import { t, tx, verbatim } from "./i18n";
+import { live } from "./live";
 import { Text } from "./text";
 
 const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
@@ -13,7 +15,7 @@ function headersOf(text: string): Record<string, string> {
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
     const colon = line.indexOf(":");
     if (colon <= 0) {
-      throw new ApiError(400, t("Invalid header '{line}': expected Name: value, one per line.", { line }));
+      throw new InputError(t("Invalid header '{line}': expected Name: value, one per line.", { line }));
     }
     headers[line.slice(0, colon).trim()] = line.slice(colon + 1).trim();
   }
@@ -43,7 +45,7 @@ export function RouteTester() {
       setProblem("");
     } catch (failure) {
       setExplanation(null);
-      setProblem(failure instanceof ApiError ? failure.message : t("The node is not responding."));
+      setProblem(errorMessage(failure));
     }
   };
   return (
@@ -87,6 +89,7 @@ function Outcome({ explanation }: { explanation: RouteExplanation }) {
   const values = { route: <strong><Text value={route} /></strong>, target: <Text value={target} />, limits: longest.join(", ") };
   return (
     <div class="panel outcome">
+      {live.overview?.addresses["gateway"] === undefined && <p class="banner warn">{t("The gateway is not listening on this node, so no request reaches a route here. Its port may be in use, or it may be disabled.")}</p>}
       <p>
         {route === "" ? (
           <strong>{t("No route matches: the client receives 404.")}</strong>
@@ -98,6 +101,7 @@ function Outcome({ explanation }: { explanation: RouteExplanation }) {
           tx("{route} forwards the request to {target} and may wait indefinitely: {limits}", values)
         )}
       </p>
+      {route === "" && <p>{passedOver.length === 0 ? t("No route has a Path predicate that matches this path.") : t("These routes match the path, but not all of their other predicates hold.")}</p>}
       {predicates.length > 0 && <Checks title={t("Predicates")} checks={predicates.map((predicate) => ({ predicate, holds: true }))} />}
       {Object.keys(variables).length > 0 && (
         <>

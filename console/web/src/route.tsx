@@ -1,9 +1,9 @@
 import { useMemo, useState } from "preact/hooks";
 import { api } from "./api";
 import type { RouteDetails } from "./api/schema";
-import { Dialog } from "./dialog";
+import { Dialog, namespaceScope } from "./dialog";
 import { count, elapsed } from "./format";
-import { link, linkBack } from "./hash-router";
+import { linkBack } from "./hash-router";
 import { t } from "./i18n";
 import { live } from "./live";
 import { Facts, ResourceHeading } from "./page-parts";
@@ -58,11 +58,12 @@ export function RoutePage({ id }: { id: string }) {
         <Dialog
           title={t("Delete route {id}", { id: plainText(id) })}
           action={t("Delete")}
+          scope={namespaceScope(deleted.namespace)}
           danger
           close={() => setDeleted(null)}
           run={async () => {
             await api.deleteRoute(id, deleted.revision);
-            location.hash = link("routes");
+            location.hash = linkBack("routes");
           }}
         >
           <p>{t("Its requests will go to the next matching route, or get 404. Requests in flight complete.")}</p>

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { t } from "./i18n";
+import { literalOf } from "./typed-values";
 
 /** Matches characters that are invisible, change the text direction, or only look like a space. */
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}\u2800]|(?! )\p{Zs}/u;
@@ -10,7 +12,8 @@ const MARK = /\p{M}/u;
 const MAX_NAME_LENGTH = 8_000;
 /** No language needs more combining marks on one letter. More would cover adjacent lines. */
 const MAX_MARKS = 3;
-const SHORT: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\0": "\\0" };
+const MAX_VALUE_LENGTH = 400;
+const SHORT: Record<string, string> = { " ": "␣", "\n": "\\n", "\r": "\\r", "\t": "\\t", "\0": "\\0" };
 
 /** A run of text, or the escape for a character that must not be rendered. */
 type Piece = { text: string; hidden: boolean };
@@ -25,6 +28,9 @@ function codeOf(character: string): string {
  */
 function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[]; truncated: boolean } {
   const pieces: Piece[] = [];
+  // A browser collapses spaces, so names that differ only in them would look alike.
+  const isName = max === MAX_NAME_LENGTH;
+  let at = 0;
   let run = "";
   let marks = 0;
   let taken = 0;
@@ -40,7 +46,9 @@ function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[];
       return { pieces, truncated: true };
     }
     marks = MARK.test(character) ? marks + 1 : 0;
-    if ((HIDDEN.test(character) && !drawn.includes(character)) || marks > MAX_MARKS) {
+    const isCollapsed = isName && character === " " && [value[at - 1] ?? " ", value[at + 1] ?? " "].includes(" ");
+    at += character.length;
+    if ((HIDDEN.test(character) && !drawn.includes(character)) || marks > MAX_MARKS || isCollapsed) {
       flush();
       const text = SHORT[character] ?? codeOf(character);
       pieces.push({ text, hidden: true });
@@ -123,16 +131,27 @@ export function Payload({ value, max }: Props & { max: number }) {
   );
 }
 
-/** Renders the value of an argument, header or property. */
-export function Value({ value }: { value: unknown }) {
-  if (value === null) {
-    return <span class="faint">{t("void")}</span>;
+/** Renders the start of a value like `Text`, and all of it on request. */
+export function ExpandableText({ value }: { value: string }) {
+  const [isExpanded, setExpanded] = useState(false);
+  if (isExpanded) {
+    return <Payload value={value} max={Infinity} />;
   }
-  return typeof value === "string" ? <Text value={value} max={400} /> : <Text value={JSON.stringify(value)} max={1_000} />;
+  return (
+    <span class="exact">
+      <Text value={value} max={MAX_VALUE_LENGTH} />
+      {piecesOf(value, MAX_VALUE_LENGTH, "").truncated && <> <button type="button" class="inline" onClick={() => setExpanded(true)}>{t("Show all")}</button></>}
+    </span>
+  );
 }
 
-/** A table of names and values. */
-export function FieldTable({ fields }: { fields: Record<string, unknown> }) {
+/** Renders the value of an argument, header or property, in the notation in which it can be entered. */
+export function Value({ value }: { value: unknown }) {
+  return value === null ? <span class="faint">{t("void")}</span> : <ExpandableText value={literalOf(value)} />;
+}
+
+/** A table of names and values. If they are `typed`, text that looks like another type is quoted. */
+export function FieldTable({ fields, typed = false }: { fields: Record<string, unknown>; typed?: boolean }) {
   return (
     <table class="fields">
       <tbody>
@@ -142,7 +161,7 @@ export function FieldTable({ fields }: { fields: Record<string, unknown> }) {
               <Text value={key} />
             </th>
             <td>
-              <Value value={value} />
+              {typed || typeof value !== "string" ? <Value value={value} /> : <ExpandableText value={value} />}
             </td>
           </tr>
         ))}

@@ -1,4 +1,4 @@
-import { CREATE_ONLY, type ListQuery, type Page, call, items, listQuery, name } from "./api/call";
+import { CREATE_ONLY, type ListQuery, type Page, call, items, listQuery, name, requireUnchanged } from "./api/call";
 import type * as schema from "./api/schema";
 
 export type Topic = schema.Topic;
@@ -34,5 +34,11 @@ export const topicApi = {
   closed: (query: ListQuery, topic: string) => call<Page<schema.AclPattern>>("GET", `messaging/acls/closed?${listQuery(query)}&topic=${name(topic)}`),
   open: (pattern: schema.AclPattern) => call<unknown>("POST", "messaging/acls/open", pattern),
   quotas: (query: ListQuery) => call<Page<schema.ClientQuota>>("GET", "messaging/quotas?" + listQuery(query)),
-  putQuota: (quota: schema.ClientQuota) => call<unknown>("PUT", "messaging/quotas", quota),
+  /** @param seen the quota when the editor opened; empty if there was none */
+  putQuota: async (seen: schema.ClientQuota, quota: schema.ClientQuota) => {
+    const current = (await items<schema.ClientQuota>("messaging/quotas")).find((each) => each.user === quota.user && each.client === quota.client);
+    const { producerByteRate, consumerByteRate, requestPercentage } = seen;
+    requireUnchanged({ producerByteRate, consumerByteRate, requestPercentage }, current ?? {});
+    await call("PUT", "messaging/quotas", quota);
+  },
 };

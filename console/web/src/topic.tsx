@@ -1,5 +1,7 @@
 import { useState } from "preact/hooks";
 import { api } from "./api";
+import { requireUnchanged } from "./api/call";
+import { unchanged } from "./api/errors";
 import type { Partition, TopicSetting } from "./api/schema";
 import { Groups } from "./consumer-groups";
 import { type Column, DataTable } from "./data-table";
@@ -87,7 +89,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           close={close}
           run={async () => {
             await topicApi.remove(name);
-            location.hash = link("topics");
+            location.hash = linkBack("topics", "topics");
           }}
         >
           <p>{t("All its records, and the offsets that consumer groups have committed for it, will be deleted.")}</p>
@@ -170,7 +172,7 @@ function inUnits(key: string, value: string): string {
 function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void }) {
   const list = useListControls("changed");
   const { value: settings } = usePolled("topic settings", topicApi.settings, 0);
-  const [edit, setEdit] = useState<{ setting: TopicSetting; reset: boolean } | null>(null);
+  const [edit, setEdit] = useState<{ setting: TopicSetting; reset: boolean; seen: string } | null>(null);
   const isChanged = (each: TopicSetting) => Object.hasOwn(topic.changed, each.name);
   const valueOf = (each: TopicSetting) => topic.settings[each.name] ?? "";
   const columns: Column<TopicSetting>[] = [
@@ -190,8 +192,8 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
       cell: (setting) =>
         live.canWrite && (
           <div class="buttons">
-            {isChanged(setting) && <button type="button" aria-label={t("Reset {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: true })}>{t("Reset…")}</button>}
-            <button type="button" aria-label={t("Edit {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: false })}>{t("Edit…")}</button>
+            {isChanged(setting) && <button type="button" aria-label={t("Reset {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: true, seen: valueOf(setting) })}>{t("Reset…")}</button>}
+            <button type="button" aria-label={t("Edit {name}", { name: setting.name })} onClick={() => setEdit({ setting, reset: false, seen: valueOf(setting) })}>{t("Edit…")}</button>
           </div>
         ),
     },
@@ -211,13 +213,19 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
           close={() => setEdit(null)}
           run={async (fields) => {
             const key = edit.setting.name;
-            await topicApi.update(topic.name, edit.reset ? { reset: [key] } : { settings: { [key]: textOf(fields, "value").trim() } });
+            const value = textOf(fields, "value").trim();
+            const current = await topicApi.one(topic.name);
+            requireUnchanged({ [key]: edit.seen }, current.settings);
+            if (!edit.reset && value === current.changed[key]) {
+              throw unchanged();
+            }
+            await topicApi.update(topic.name, edit.reset ? { reset: [key] } : { settings: { [key]: value } });
             changed();
           }}
         >
           <p>{fromNode(edit.setting.description)}</p>
           <p>{tx("Default: {defaultValue}", { defaultValue: <Text value={edit.setting.defaultValue} /> })} <small>{inUnits(edit.setting.name, edit.setting.defaultValue)}</small></p>
-          {!edit.reset && <Field label={t("Value")} name="value" value={valueOf(edit.setting)} suggestions={edit.setting.choices} />}
+          {!edit.reset && <Field label={t("Value")} name="value" value={edit.seen} suggestions={edit.setting.choices} />}
         </Dialog>
       )}
     </>

@@ -1,4 +1,4 @@
-import { type ListQuery, type Page, call, items, listQuery, name } from "./api/call";
+import { type ListQuery, type Page, call, items, listQuery, name, put, ApiError } from "./api/call";
 import type * as schema from "./api/schema";
 import { InputError } from "./dialog";
 
@@ -38,12 +38,30 @@ export const hasEnded = (each: Transaction) => each.status === "succeeded" || ea
 /** A run of a job is a transaction whose ID has the job's name and its due time. */
 export const isRunOf = (job: string, each: Transaction) => /^job-(.*)-\d+$/.exec(each.gid)?.[1] === job;
 
+export type JobDefinition = Pick<schema.Job, "schedule" | "zone" | "target" | "payload">;
+
+/** Stops a job's unfinished runs, which would otherwise be retried for ever. */
+async function stopRuns(job: string, reason: string) {
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const page: schema.Transactions = await transactionApi.list("open", `job-${job}-`, "", after);
+    for (const run of page.items.filter((each) => isRunOf(job, each))) {
+      // A conflict means that the run has ended meanwhile.
+      await call("POST", path(run.gid, "/stop"), { reason }).catch((failure: unknown) => (failure instanceof ApiError && failure.status === 409 ? undefined : Promise.reject(failure)));
+    }
+    after = page.next;
+  }
+}
+
 export const jobApi = {
   list: (query: ListQuery) => call<Page<schema.Job>>("GET", "jobs?" + listQuery(query)),
   find: async (job: string) => (await items<schema.Job>("jobs?name=" + name(job))).find((each) => each.name === job),
-  put: (job: string, body: Pick<schema.Job, "schedule" | "zone" | "target" | "payload">) => call<unknown>("PUT", "jobs/" + name(job), body),
+  /** @param seen the job when the editor opened; null to create it */
+  put: (job: string, seen: JobDefinition | null, body: JobDefinition) =>
+    put<unknown>("jobs/" + name(job), seen && { schedule: seen.schedule, zone: seen.zone, target: seen.target, payload: seen.payload }, body),
+  stopRuns,
   remove: (job: string) => call<unknown>("DELETE", "jobs/" + name(job)),
   resolve: (action: "run" | "skip", job: string) => resolve("jobs", { action, names: [job] }),
   runs: async (job: string) => (await items<Transaction>(`transactions?search=job-${name(job)}-`)).filter((each) => isRunOf(job, each)),
+  hasOpenRuns: async (job: string) => (await items<Transaction>(`transactions?state=open&limit=1000&search=job-${name(job)}-`)).some((each) => isRunOf(job, each)),
   stalledRuns: () => items<Transaction>("transactions?state=held_up&search=job-&limit=1000"),
 };

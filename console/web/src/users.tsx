@@ -3,8 +3,9 @@ import { AccessKeys } from "./access-keys";
 import { link, linkBack } from "./hash-router";
 import { api, type Permission, type User as UserInfo } from "./api";
 import { Dialog } from "./dialog";
-import { Choice, Field, textOf } from "./forms";
+import { Choice, Field, textOf, NewPassword, newPasswordOf, splitCommas } from "./forms";
 import { dateTime, pluralize } from "./format";
+import { HomeField } from "./home-field";
 import { fromNode, t, tx, verbatim } from "./i18n";
 import { usePolled } from "./polling";
 import { live } from "./live";
@@ -49,7 +50,7 @@ export function Users() {
   const isFirst = users !== null && users.length === 0;
   const add = async (fields: FormData) => {
     const name = textOf(fields, "name");
-    const password = textOf(fields, "password");
+    const password = newPasswordOf(fields);
     const created = await api.addUser(name, {
       role: isFirst ? "ADMIN" : textOf(fields, "role"),
       ...(password === "" ? {} : { password }),
@@ -127,27 +128,14 @@ export function Users() {
         <Dialog title={t("New user")} action={t("Create")} close={() => setAdding(false)} run={add}>
           <Field label={t("Name")} name="name" required />
           {!isFirst && <Choice label={t("Role")} name="role" value="CLIENT" choices={ROLES} />}
-          <Field
-            label={t("Password")}
-            name="password"
-            type="password"
-            required={isFirst}
-            {...(isFirst ? {} : { placeholder: t("generated"), note: t("Leave empty to generate a password, which is shown once.") })}
-          />
+          {isFirst ? <NewPassword /> : <Field label={t("Password")} name="password" type="password" placeholder={t("generated")} note={t("Leave empty to generate a password, which is shown once.")} />}
           {!isFirst && <Field label={t("Restrict to namespaces")} name="namespaces" placeholder={t("all")} note={t("Comma-separated.")} />}
-          {!isFirst && <Field label={t("Home namespace")} name="home" placeholder={verbatim("default")} note={t("The namespace in which the user's clients work.")} />}
+          {!isFirst && <HomeField note={t("The namespace in which the user's clients work.")} />}
           {isFirst && <p class="faint">{t("The first user is an admin. You will be signed in as this user.")}</p>}
         </Dialog>
       )}
     </>
   );
-}
-
-function splitCommas(text: string): string[] {
-  return text
-    .split(",")
-    .map((each) => each.trim())
-    .filter((each) => each !== "");
 }
 
 type OpenDialog = "" | "change" | "password" | "delete" | "token" | Permission | { token: string } | { revoke: Permission };
@@ -296,7 +284,7 @@ export function User({ name }: { name: string }) {
         )}
       </section>
       <AccessKeys user={name} epoch={changes} onResult={onResult} />
-      <UserDialog user={user} openDialog={openDialog} without={without} onResult={onResult} close={close} />
+      <UserDialog key={openDialog} user={user} openDialog={openDialog} without={without} onResult={onResult} close={close} />
     </>
   );
 }
@@ -318,7 +306,9 @@ interface UserDialogProps {
   close: () => void;
 }
 
-function UserDialog({ user, openDialog, without, onResult, close }: UserDialogProps) {
+function UserDialog({ user: latest, openDialog, without, onResult, close }: UserDialogProps) {
+  // A dialog keeps the user as it was when it opened, so that a concurrent change is a conflict.
+  const [user] = useState(latest);
   const { name } = user;
   const shown = <Text value={name} />;
   if (openDialog === "") {
@@ -333,7 +323,7 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
         run={async (fields) => {
           const role = textOf(fields, "role");
           const home = textOf(fields, "home") || "default";
-          await api.changeUser(name, {
+          await api.changeRole(user, {
             role,
             ...(role === "ADMIN" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }),
             ...(home === user.home ? {} : { home }),
@@ -350,7 +340,7 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
           placeholder={t("all")}
           note={t("Comma-separated. Admins have access to all.")}
         />
-        <Field label={t("Home namespace")} name="home" value={user.home} note={t("The namespace in which the user's clients work. A change moves no data.")} />
+        <HomeField value={user.home} note={t("The namespace in which the user's clients work. A change moves no data.")} />
       </Dialog>
     );
   }
@@ -361,12 +351,12 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
         action={t("Set")}
         close={close}
         run={async (fields) => {
-          await api.changeUser(name, { password: textOf(fields, "password") });
+          await api.changeUser(name, { password: newPasswordOf(fields) });
           onResult(t("Password changed."));
         }}
       >
         <p>{tx("The old password of {name} stops working: applications that use it are rejected when they reconnect. Tokens remain valid.", { name: shown })}</p>
-        <Field label={t("Password")} name="password" type="password" required />
+        <NewPassword />
       </Dialog>
     );
   }
@@ -447,7 +437,7 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
       action={isNew ? t("Add") : t("Save")}
       close={close}
       run={async (fields) => {
-        await api.putPermission({
+        await api.putPermission(isNew ? null : openDialog, {
           user: name,
           vhost: isNew ? textOf(fields, "vhost") : openDialog.vhost,
           configure: textOf(fields, "configure"),

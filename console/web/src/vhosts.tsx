@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
+import { unchanged } from "./api/errors";
 import { link } from "./hash-router";
-import { api, type Limit, type Vhost } from "./api";
+import { api, type Limit, type Vhost, hasChanged } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
 import { count, pluralize } from "./format";
@@ -119,18 +120,22 @@ interface FormProps {
 }
 
 function Form({ vhost, limits, onResult, close }: FormProps) {
-  const present = (limit: string) => limits.find((each) => each.vhost === vhost?.name && each.limit === limit)?.most;
+  const [seenLimits] = useState(limits);
+  const present = (limit: string) => seenLimits.find((each) => each.vhost === vhost?.name && each.limit === limit)?.most;
   const run = async (fields: FormData) => {
     const name = vhost?.name ?? textOf(fields, "name");
     const type = textOf(fields, "type");
-    await api.putVhost(name, textOf(fields, "description"), type === (vhost?.defaultQueueType ?? "classic") ? undefined : type);
+    const description = textOf(fields, "description");
+    let isChanged = await hasChanged(api.putVhost(name, vhost, { description, ...(type !== (vhost?.defaultQueueType ?? "classic") && { defaultQueueType: type as Vhost["defaultQueueType"] }) }));
     for (const limit of live.isAdmin ? Object.keys(LIMITS) : []) {
       const text = textOf(fields, limit);
-      if (text !== "") {
-        await api.putVhostLimit(name, limit, Number(text));
-      } else if (present(limit) !== undefined) {
-        await api.deleteVhostLimit(name, limit);
+      if (text !== String(present(limit) ?? "")) {
+        await (text === "" ? api.deleteVhostLimit(name, limit) : api.putVhostLimit(name, limit, present(limit), Number(text)));
+        isChanged = true;
       }
+    }
+    if (!isChanged) {
+      throw unchanged();
     }
     onResult(vhost === null ? t("The virtual host {name} was created.", { name: plainText(name) }) : t("The virtual host {name} was updated.", { name: plainText(name) }));
   };

@@ -1,6 +1,7 @@
 /** Sends requests to the admin API. Its OpenAPI description documents each field. */
 
-import { fromNode, t } from "../i18n";
+import { ApiError, conflict, errorOf, unchanged, unknownOutcome } from "./errors";
+import { type Fields, parseResponse } from "./exact-json";
 import type * as schema from "./schema";
 
 /** A page of a list. The numbers are present, because a `ListQuery` always selects a page. */
@@ -15,21 +16,10 @@ export interface ListQuery {
   reverse: boolean;
 }
 
-export type Fields = Record<string, unknown>;
+export { ApiError, type Fields };
 
-/** The result of a write. `changed` is false if the requested state already existed. */
+/** The result of a write. `call` fails if `changed` is false. */
 export type WriteResult = Partial<schema.ChangedTopology>;
-
-/** A response with a status other than 2xx. */
-export class ApiError extends Error {
-  constructor(
-    readonly status: number,
-    message: string,
-    readonly code = "",
-  ) {
-    super(message);
-  }
-}
 
 const READ_TIMEOUT_MS = 5_000;
 /** Writes wait for the disk, and a move waits for it for each of its messages. */
@@ -37,6 +27,9 @@ const WRITE_TIMEOUT_MS = 30_000;
 
 /** The paths of the resources that are in the selected namespace. Registry calls name it themselves. */
 const NAMESPACED = /^(messaging\/(topics|groups|acls)|documents|document-archive|jobs|coordination|redis|kv|rocketmq|transactions|gateway\/routes)\b/;
+
+/** The paths whose POST changes nothing that a user would look for. */
+const QUERIES = /^session|\/(scan|preview|explain)(\?|$)/;
 
 let selectedNamespace = "";
 
@@ -51,9 +44,63 @@ function withNamespace(path: string): string {
     : path;
 }
 
-/** @param body sent as JSON, or unchanged if it is a file */
+/** A browser removes the path segments `.` and `..`, so the node accepts them after `=`. */
+function withEscapedDots(path: string): string {
+  return path.replace(/^[^?]*/, (segments) => segments.replace(/\/(\.\.?)(?=\/|$)/g, "/=$1"));
+}
+
+/**
+ * Sends a request. A write fails unless it is known to have changed something.
+ *
+ * @param body sent as JSON, or unchanged if it is a file
+ */
 export async function call<T>(method: string, path: string, body?: unknown, extraHeaders?: Record<string, string>): Promise<T> {
-  return (await jsonOf(await send(method, path, method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS, body, extraHeaders))) as T;
+  const isWrite = method !== "GET" && !QUERIES.test(path);
+  let result: Fields;
+  try {
+    result = await jsonOf(await send(method, path, method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS, body, extraHeaders));
+  } catch (failure) {
+    // A proxy's 502 or 504 has no code.
+    const isAnswered = failure instanceof ApiError && (failure.code !== "" || ![502, 504].includes(failure.status));
+    throw isWrite && !isAnswered ? unknownOutcome() : failure;
+  }
+  if (isWrite && (result["changed"] === false || result["effect"] === "UNCHANGED")) {
+    throw unchanged();
+  }
+  return result as T;
+}
+
+/** Fails unless the fields that an editor started with still have these values. */
+export function requireUnchanged<T extends object>(seen: Partial<T>, current: T | undefined) {
+  if (current === undefined || !hasFields(current, seen)) {
+    throw conflict();
+  }
+}
+
+function hasFields(resource: object, fields: object): boolean {
+  return Object.entries(fields).every(([field, value]) => JSON.stringify((resource as Fields)[field]) === JSON.stringify(value));
+}
+
+/**
+ * Saves an edit, unless the resource has changed since the editor opened. Its ETag covers the time between this check and the write.
+ *
+ * @param seen the editable fields when the editor opened; null to create the resource
+ * @param readPath the path of the resource's GET, if it is another
+ */
+export async function put<T>(path: string, seen: object | null, body: object, readPath = path): Promise<T> {
+  if (seen === null) {
+    return call("PUT", path, body, CREATE_ONLY);
+  }
+  const response = await send("GET", readPath, READ_TIMEOUT_MS).catch((failure: unknown) => {
+    throw failure instanceof ApiError && failure.status === 404 ? conflict() : failure;
+  });
+  const current = await jsonOf(response);
+  requireUnchanged(seen, current);
+  if (hasFields(current, body)) {
+    throw unchanged();
+  }
+  // A proxy that compresses responses marks their ETags as weak.
+  return call("PUT", path, body, { "If-Match": response.headers.get("ETag")?.replace(/^W\//, "") ?? "*" });
 }
 
 /** Fetches a file, which may take as long as a write. */
@@ -61,13 +108,18 @@ export async function download(path: string): Promise<Blob> {
   return (await send("GET", path, WRITE_TIMEOUT_MS)).blob();
 }
 
-async function jsonOf(response: Response) {
+/** Reads a response with a whole value, which may take as long as a file. */
+export async function readWhole<T>(path: string): Promise<T> {
+  return (await jsonOf(await send("GET", path, WRITE_TIMEOUT_MS))) as T;
+}
+
+async function jsonOf(response: Response): Promise<Fields> {
   const text = await response.text();
-  return text.startsWith("{") ? JSON.parse(text) : {};
+  return text.startsWith("{") ? (parseResponse(text) as Fields) : {};
 }
 
 async function send(method: string, path: string, timeoutMs: number, body?: unknown, extraHeaders?: Record<string, string>): Promise<Response> {
-  const response = await fetch("api/v1/" + withNamespace(path), {
+  const response = await fetch("api/v1/" + withNamespace(withEscapedDots(path)), {
     method,
     headers: {
       Accept: "application/json",
@@ -81,16 +133,9 @@ async function send(method: string, path: string, timeoutMs: number, body?: unkn
     signal: AbortSignal.timeout(timeoutMs),
   });
   if (!response.ok) {
-    const value = await jsonOf(response);
-    const allowed = value.allowed ? " " + t("Allowed: {allowed}.", { allowed: fromNode(value.allowed) }) : "";
-    throw new ApiError(response.status, value.message ? fromNode(asSentence(value.message)) + allowed : t("The node returned HTTP {status}.", { status: response.status }), value.code);
+    throw errorOf(response.status, await jsonOf(response));
   }
   return response;
-}
-
-/** Capitalizes and punctuates a server message, which may be written to follow a colon in a log. */
-function asSentence(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }
 
 export const CREATE_ONLY = { "If-None-Match": "*" };

@@ -6,9 +6,8 @@ export type KvStore = "etcd" | "consul";
 
 const PAGE_SIZE = 50;
 
-/** Escapes a leading dot, because browsers remove the path segments `.` and `..`. */
 function keyPath(store: KvStore, key: string): string {
-  return `kv/keys/${name(key.replace(/^\./, "\\x2e"))}?store=${store}`;
+  return `kv/keys/${name(key)}?store=${store}`;
 }
 
 function ifUnchanged({ modRevision }: schema.KvKey): Record<string, string> {

@@ -2,7 +2,7 @@
  * Virtual hosts and their resources. Clients choose names, keys, tags, headers and payloads, so render them only with
  * `Text`.
  */
-import { type WriteResult, type Fields, type Page, type ListQuery, call, items, name, listQuery } from "./call";
+import { type WriteResult, type Fields, type Page, type ListQuery, call, items, name, listQuery, put, readWhole } from "./call";
 import type * as schema from "./schema";
 
 export type Vhost = schema.VhostSummary;
@@ -11,12 +11,15 @@ export type Permission = schema.PermissionSummary;
 export type Limit = schema.VhostLimit;
 export type ImportResult = schema.ImportedDefinitions;
 export type Queue = schema.Queue;
+export type QueuePage = schema.QueueList & Page<Queue>;
 export type Exchange = schema.ExchangeSummary;
 export type Binding = schema.BindingSummary;
 /** A peeked message, which always has a position. */
 export type QueuedMessage = schema.QueuedMessage & { position: number };
 export type NewMessage = schema.Message;
 export type MoveResult = schema.Moved;
+
+const MAX_BODY_BYTES = 16 << 20;
 
 /** Builds a messaging API path that is scoped to a virtual host. */
 export function vhostPath(vhost: string, path: string, ...names: string[]): string {
@@ -25,24 +28,25 @@ export function vhostPath(vhost: string, path: string, ...names: string[]): stri
 
 export const messagingApi = {
   vhosts: () => items<Vhost>("messaging/vhosts"),
-  putVhost: (vhost: string, description: string, defaultQueueType?: string) =>
-    call<WriteResult>("PUT", "messaging/vhosts/" + name(vhost), { description, defaultQueueType }),
+  /** @param seen null to create it */
+  putVhost: (vhost: string, seen: Vhost | null, body: Pick<Vhost, "description"> & Partial<Pick<Vhost, "defaultQueueType">>) =>
+    put<WriteResult>("messaging/vhosts/" + name(vhost), seen && { description: seen.description, defaultQueueType: seen.defaultQueueType }, body),
   deleteVhost: (vhost: string) => call<WriteResult>("DELETE", "messaging/vhosts/" + name(vhost)),
   vhostLimits: () => items<Limit>("messaging/vhost-limits"),
-  putVhostLimit: (vhost: string, limit: string, most: number) =>
-    call<WriteResult>("PUT", `messaging/vhost-limits/${name(vhost)}/${limit}`, { most }),
+  putVhostLimit: (vhost: string, limit: string, seen: number | undefined, most: number) =>
+    put<WriteResult>(`messaging/vhost-limits/${name(vhost)}/${limit}`, seen === undefined ? null : { most: seen }, { most }),
   deleteVhostLimit: (vhost: string, limit: string) => call<WriteResult>("DELETE", `messaging/vhost-limits/${name(vhost)}/${limit}`),
   policies: (vhost: string) => items<Policy>(vhostPath(vhost, "policies")),
-  putPolicy: (vhost: string, policy: string, body: Omit<Policy, "vhost" | "name">) =>
-    call<WriteResult>("PUT", vhostPath(vhost, "policies", policy), body),
+  putPolicy: (vhost: string, policy: string, seen: Partial<Policy> | null, body: Omit<Policy, "vhost" | "name">) =>
+    put<WriteResult>(vhostPath(vhost, "policies", policy), seen, body, `${vhostPath(vhost, "policies", policy)}&operator=${body.operator}`),
   deletePolicy: (vhost: string, policy: string, operator: boolean) =>
     call<WriteResult>("DELETE", `${vhostPath(vhost, "policies", policy)}&operator=${operator}`),
   permissions: () => items<Permission>("messaging/permissions"),
-  putPermission: ({ vhost, user, ...patterns }: Permission) => call<WriteResult>("PUT", vhostPath(vhost, "permissions", user), patterns),
+  putPermission: (seen: Permission | null, { vhost, user, ...patterns }: Permission) => put<WriteResult>(vhostPath(vhost, "permissions", user), seen, patterns),
   deletePermission: ({ vhost, user }: Permission) => call<WriteResult>("DELETE", vhostPath(vhost, "permissions", user)),
   definitions: () => call<Fields>("GET", "messaging/definitions"),
   loadDefinitions: (file: File) => call<ImportResult>("POST", "messaging/definitions", file),
-  queues: (vhost: string, query: ListQuery) => call<Page<Queue>>("GET", vhostPath(vhost, "queues") + "&" + listQuery(query)),
+  queues: (vhost: string, query: ListQuery) => call<QueuePage>("GET", vhostPath(vhost, "queues") + "&" + listQuery(query)),
   queue: (vhost: string, queue: string) => call<Queue>("GET", vhostPath(vhost, "queues", queue)),
   createQueue: (vhost: string, queue: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "queues", queue), body),
   deleteQueue: (vhost: string, queue: string) => call<unknown>("DELETE", vhostPath(vhost, "queues", queue)),
@@ -54,11 +58,13 @@ export const messagingApi = {
       "GET",
       `messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&count=${count}&bodyBytes=${bodyBytes}&find=${name(find)}`,
     ),
-  move: (vhost: string, queue: string, target: string, limit: number) =>
-    call<MoveResult>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, { target, limit }),
+  /** Returns nothing if the message is no longer ready. */
+  wholeMessage: async (vhost: string, queue: string, sequence: number) =>
+    (await readWhole<{ items: QueuedMessage[] }>(`messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&sequence=${sequence}&bodyBytes=${MAX_BODY_BYTES}`)).items[0],
+  move: (vhost: string, queue: string, body: schema.Move) => call<MoveResult>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, body),
   publish: (vhost: string, message: NewMessage) => call<schema.Published>("POST", vhostPath(vhost, "publish"), message),
   exchanges: (vhost: string, query: ListQuery) => call<Page<Exchange>>("GET", vhostPath(vhost, "exchanges") + "&" + listQuery(query)),
-  exchange: (vhost: string, exchange: string) => call<Exchange>("GET", vhostPath(vhost, "exchanges", exchange)),
+  exchange: (vhost: string, exchange: string) => call<schema.ExchangeDetails>("GET", vhostPath(vhost, "exchanges", exchange)),
   createExchange: (vhost: string, exchange: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "exchanges", exchange), body),
   deleteExchange: (vhost: string, exchange: string) => call<unknown>("DELETE", vhostPath(vhost, "exchanges", exchange)),
   bind: (vhost: string, binding: Omit<Binding, "vhost">) => call<WriteResult>("POST", vhostPath(vhost, "bindings"), binding),

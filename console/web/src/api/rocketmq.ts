@@ -1,4 +1,4 @@
-import { type ListQuery, type Page, call, listQuery, name } from "./call";
+import { type ListQuery, type Page, call, listQuery, name, readWhole } from "./call";
 import type * as schema from "./schema";
 
 const groupPath = (group: string) => "rocketmq/groups/" + name(group);
@@ -14,6 +14,7 @@ export const rocketMqApi = {
   topics: (query: ListQuery) => call<Page<schema.RocketMqTopic>>("GET", "rocketmq/topics?" + listQuery(query)),
   pending: (topic: string, half: boolean, cursor: string) => call<schema.RocketMqMessages>("GET", `${topicPath(topic)}/pending?half=${half}&cursor=${cursor}`),
   resolve: ({ topic, id }: schema.RocketMqMessage, action: string) => call<unknown>("POST", `${topicPath(topic)}/pending/${id}/${action}`),
-  find: (topic: string, key: string, untilMs: string) => call<schema.RocketMqMatches>("GET", `${topicPath(topic)}/messages?key=${name(key)}&untilMs=${untilMs}`),
+  find: (topic: string, key: string, untilMs: string) => call<schema.RocketMqMatches>("GET", `${topicPath(topic)}/messages?key=${name(key)}&untilMs=${untilMs}&pending=${untilMs === ""}`),
+  whole: async ({ topic, id }: schema.RocketMqMessage) => (await readWhole<schema.RocketMqMatches>(`${topicPath(topic)}/messages?key=${id}&whole=true`)).items.find((each) => each.id === id),
   trace: (topic: string, id: string) => call<schema.RocketMqTrace>("GET", `${topicPath(topic)}/messages/${name(id)}/trace`),
 };

@@ -154,6 +154,17 @@ export type ExchangeDetails = ExchangeSummary & {
    * Present only for a delayed-message exchange.
    */
   messagesDelayed?: number;
+  /**
+   * The first 20 of the queues whose dead letter exchange it is.
+   */
+  deadLetterQueues: string[];
+};
+/**
+ * The queues of a virtual host.
+ */
+export type QueueList = Page & {
+  totals: QueueTotals;
+  items: Queue[];
 };
 /**
  * A message of a queue.
@@ -183,6 +194,16 @@ export type QueuedMessage = MessageProperties & {
    * Peek only: the position in the queue, starting at 1.
    */
   position?: number;
+  /**
+   * Identifies the message in its queue.
+   */
+  sequence: number;
+  /**
+   * The entries of a JMS map message, or those of a stream message by index. Absent if the body is truncated or exceeds 16 KiB.
+   */
+  decoded?: {
+    [k: string]: unknown;
+  };
 };
 /**
  * The messaging connections of all nodes.
@@ -394,9 +415,19 @@ export interface Page {
 }
 export interface Move {
   /**
-   * Another queue in the same virtual host.
+   * Another queue in the same virtual host. Required without `toOrigin`.
    */
-  target: string;
+  target?: string;
+  /**
+   * Returns each dead letter to the queue in the latest entry of its `x-death` header, with the exchange and routing key that it had there.
+   *
+   * @default false
+   */
+  toOrigin?: boolean;
+  /**
+   * Moves only the peeked message with this `sequence`.
+   */
+  sequence?: number;
   /**
    * Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more.
    *
@@ -1551,7 +1582,7 @@ export interface RocketMqMessage {
     [k: string]: string;
   };
   /**
-   * The first 4 KiB.
+   * The first 4 KiB, unless the request has `whole`.
    */
   body: string;
   /**
@@ -1594,6 +1625,10 @@ export interface RocketMqMatches {
    * Present if a limit stopped the search: messages up to this Unix time may be missing.
    */
   searchedToMs?: number;
+  /**
+   * Present if a limit stopped the search of the delayed and half messages.
+   */
+  pendingIncomplete?: boolean;
 }
 /**
  * An event in the life of a message.
@@ -1709,7 +1744,7 @@ export interface RetainedMessage {
    */
   bytes: number;
   /**
-   * Its start, of at most 256 bytes.
+   * In a list, only its first 256 bytes.
    */
   payload: string;
   /**
@@ -2221,6 +2256,7 @@ export interface DocumentPreview {
   syntax: string;
   problem?: SyntaxProblem;
   diff: DocumentDiff;
+  gray?: GrayRule;
 }
 /**
  * A client that listens to a document.
@@ -2814,13 +2850,13 @@ export interface ConsumerGroupMember {
   host: string;
 }
 /**
- * The committed offset of a consumer group in one partition.
+ * The position of a consumer group in one partition of a topic in which it has a committed offset or an assignment.
  */
 export interface CommittedOffset {
   topic: string;
   partition: number;
   /**
-   * The next offset that the group reads.
+   * The committed offset; without one, the start of the partition.
    */
   offset: number;
   end: number;
@@ -2832,6 +2868,11 @@ export interface CommittedOffset {
    * Age of the first unread record; -1 while unknown.
    */
   lagMs: number;
+  committed: boolean;
+  /**
+   * The ids of the members that hold the partition.
+   */
+  members: string[];
 }
 /**
  * A reset of the offsets of a consumer group.
@@ -3014,6 +3055,10 @@ export interface Queue {
     [k: string]: unknown;
   };
   settings?: QueueSettings;
+  /**
+   * Present if dead letters reach no queue: the exchange is missing, it has no binding, or the routing key for the default exchange names no queue.
+   */
+  deadLetterProblem?: "NO_EXCHANGE" | "NO_BINDING" | "NO_QUEUE";
 }
 /**
  * The effective settings of a queue. Those that are not set are omitted.
@@ -3086,10 +3131,24 @@ export interface ImportedMessages {
   stopped: string;
 }
 /**
+ * The sums over all queues of a virtual host, whatever the filter.
+ */
+export interface QueueTotals {
+  ready: number;
+  unacked: number;
+  consumers: number;
+  publishRate: number;
+  deliverRate: number;
+}
+/**
  * The result of moving messages.
  */
 export interface Moved {
   moved: number;
+  /**
+   * With `toOrigin`, the messages that stay: they are not dead letters, or their origin is missing, full or forbidden.
+   */
+  skipped: number;
   /**
    * Number of ready messages in the source queue at the start.
    */

@@ -1,5 +1,5 @@
 /** Users, their tokens, and the namespaces that can be their home. */
-import { type Fields, call, items, name, CREATE_ONLY } from "./call";
+import { type Fields, call, items, name, CREATE_ONLY, put } from "./call";
 import type * as schema from "./schema";
 
 export type User = schema.User;
@@ -9,6 +9,8 @@ export const usersApi = {
   createdNamespaces: async () => (await items<schema.NamespaceQuotas>("namespaces")).map((each) => each.name),
   /** The response contains a generated password if the request had none. */
   addUser: (user: string, body: Fields) => call<schema.CreatedUser>("PUT", "users/" + name(user), body, CREATE_ONLY),
+  changeRole: ({ name: user, role, namespaces, home }: User, body: Fields) => put<unknown>("users/" + name(user), { role, namespaces, home }, body),
+  namespace: (namespace: string) => call<schema.NamespaceQuotas>("GET", "namespaces/" + name(namespace)),
   changeUser: (user: string, body: Fields) => call<unknown>("PUT", "users/" + name(user), body),
   deleteUser: (user: string) => call<unknown>("DELETE", "users/" + name(user)),
   changePassword: (user: string, password: string, current: string) =>

@@ -22,9 +22,11 @@ const TABS = { "": t("Content"), history: t("History"), clients: t("Clients") };
 
 /** An open dialog. It keeps the revisions that the user saw, whatever later polls return. */
 interface Action {
-  kind: "edit" | "gray" | "promote" | "end" | "rollback" | "delete";
+  kind: "edit" | "gray" | "promote" | "end" | "rollback" | "restore" | "delete";
   version: DocumentVersion;
   mainRevision: number;
+  /** That of the current version with the same gray name, or of the main one; 0 if there is none. */
+  currentRevision: number;
 }
 
 type OpenAction = (kind: Action["kind"], version: DocumentVersion) => void;
@@ -36,7 +38,7 @@ export function DocumentPage({ id, tab }: { id: DocumentId; tab: string }) {
   const current = versions?.filter((each) => each.current) ?? [];
   const main = current.find((each) => each.gray === undefined);
   const mainRevision = main?.revision ?? 0;
-  const open: OpenAction = (kind, version) => setAction({ kind, version, mainRevision });
+  const open: OpenAction = (kind, version) => setAction({ kind, version, mainRevision, currentRevision: current.find((each) => each.gray?.name === version.gray?.name)?.revision ?? 0 });
   const close = () => {
     setAction(null);
     setEpoch(epoch + 1);
@@ -52,7 +54,7 @@ export function DocumentPage({ id, tab }: { id: DocumentId; tab: string }) {
       ) : notFound || problem !== "" ? (
         <p class="panel notice">{problem || t("This document does not exist.")}</p>
       ) : versions === null ? null : tab === "history" ? (
-        <DocumentHistory key={versions[0]?.revision} versions={versions} rollBack={(to) => open("rollback", to)} />
+        <DocumentHistory key={versions[0]?.revision} versions={versions} rollBack={(to) => open(to.gray === undefined ? "rollback" : "restore", to)} />
       ) : current.length === 0 ? (
         <p class="panel notice">{t("This document was deleted. You can restore it from its history.")}</p>
       ) : (
@@ -108,12 +110,23 @@ function CurrentVersion({ version, mainRevision, open }: { version: DocumentVers
   );
 }
 
-function ActionDialog({ kind, version, mainRevision, close }: Action & { close: () => void }) {
+/** Opens an earlier gray version in the editor, with its rule. The main version stays. */
+function RestoreGray({ version, seenRevision, close }: { version: DocumentVersion; seenRevision: number; close: () => void }) {
+  const { value: full, problem, notFound } = usePolled("restored", () => documentApi.version(version), 0);
+  if (notFound || problem !== "") {
+    return <p class="panel notice">{problem || t("This document does not exist.")}</p>;
+  }
+  return full && <DocumentEditor base={full} isGray seenRevision={seenRevision} close={close} />;
+}
+
+function ActionDialog({ kind, version, mainRevision, currentRevision, close }: Action & { close: () => void }) {
   const grayName = plainText(version.gray?.name ?? "");
   switch (kind) {
     case "edit":
     case "gray":
-      return <DocumentEditor base={version} isGray={kind === "gray"} close={close} />;
+      return <DocumentEditor base={version} isGray={kind === "gray"} seenRevision={currentRevision} close={close} />;
+    case "restore":
+      return <RestoreGray version={version} seenRevision={currentRevision} close={close} />;
     case "promote":
       return (
         <Dialog title={t("Promote gray version {grayName}", { grayName })} action={t("Promote")} wide close={close} run={() => documentApi.promote(version, mainRevision)}>

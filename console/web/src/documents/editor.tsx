@@ -2,9 +2,9 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { documentApi, type DocumentId } from "../api/documents";
 import type { DocumentDraft, DocumentPreview, DocumentVersion, GrayRule } from "../api/schema";
 import { Dialog, errorMessage, InputError } from "../dialog";
-import { Field, textOf } from "../forms";
+import { Field, textOf, splitCommas } from "../forms";
 import { link } from "../hash-router";
-import { t, verbatim } from "../i18n";
+import { t, verbatim, fromNode } from "../i18n";
 import { Text, plainText } from "../text";
 import { DiffView } from "./diff";
 import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
@@ -16,6 +16,8 @@ interface Props {
   /** The version to start from, with its content; null for a new document. */
   base: DocumentVersion | null;
   isGray: boolean;
+  /** The revision of the version that the user means to replace; 0 if there is none. */
+  seenRevision?: number;
   close: () => void;
 }
 
@@ -24,7 +26,7 @@ export function formatLabels(labels: GrayRule["labels"]): string {
 }
 
 function parseLabels(text: string): GrayRule["labels"] {
-  const pairs = text.split(",").filter((each) => each.trim() !== "").map((each) => each.split(/=(.*)/, 2).map((part) => part.trim()));
+  const pairs = splitCommas(text).map((each) => each.split(/=(.*)/, 2).map((part) => part.trim()));
   const labels = Object.fromEntries(pairs);
   if (pairs.some((pair) => pair.length < 2) || Object.keys(labels).length < pairs.length) {
     throw new InputError(t("Write labels as key=value, separated by commas, and each key once."));
@@ -38,7 +40,7 @@ function draftOf(fields: FormData, content: string, base: DocumentVersion | null
   if (isGray) {
     const labels = base?.gray?.labels ?? {};
     draft.gray = base?.gray?.name ?? textOf(fields, "gray").trim();
-    draft.addresses = textOf(fields, "addresses").match(/[^\s,]+/g) ?? [];
+    draft.addresses = splitCommas(textOf(fields, "addresses").replace(/\s+/g, ","));
     draft.labels = textOf(fields, "labels") === formatLabels(labels) ? labels : parseLabels(textOf(fields, "labels"));
     return draft;
   }
@@ -54,10 +56,11 @@ function draftOf(fields: FormData, content: string, base: DocumentVersion | null
  * Edits a document in two steps: the node checks the syntax and shows the diff, and then publishes,
  * unless the document has changed since that diff.
  */
-export function DocumentEditor({ base, isGray, close }: Props) {
+export function DocumentEditor({ base, isGray, seenRevision = 0, close }: Props) {
   const [editable, setEditable] = useState(() => toEditable(base?.content ?? ""));
   const [reviewed, setReviewed] = useState<(DocumentPreview & { request: string }) | null>(null);
   const [acceptsError, setAcceptsError] = useState(false);
+  const [acceptsConflict, setAcceptsConflict] = useState(false);
   const [syntax, setSyntax] = useState(syntaxOf(base?.type ?? "", base?.name ?? ""));
   const isNew = base === null || (isGray && base.gray === undefined);
   const submit = async (fields: FormData) => {
@@ -66,6 +69,7 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     const request = JSON.stringify([id.group, id.name, draft]);
     setReviewed(null);
     setAcceptsError(false);
+    setAcceptsConflict(false);
     if (reviewed?.request !== request) {
       const preview = await documentApi.preview(id, draft);
       if (isNew && preview.revision !== 0) {
@@ -90,12 +94,12 @@ export function DocumentEditor({ base, isGray, close }: Props) {
     }
   };
   const problem = reviewed?.problem;
+  const hasConflict = reviewed !== null && !isNew && reviewed.revision !== seenRevision;
   return (
     <Dialog
       title={base === null ? t("New document") : isGray ? t("Gray release of {name}", { name: plainText(base.name) }) : t("Edit {name}", { name: plainText(base.name) })}
       action={reviewed === null ? t("Review") : t("Publish")}
-      disabled={problem !== undefined && !acceptsError}
-      ignoresEscape
+      disabled={(problem !== undefined && !acceptsError) || (hasConflict && !acceptsConflict)}
       wide
       close={close}
       run={submit}
@@ -110,14 +114,19 @@ export function DocumentEditor({ base, isGray, close }: Props) {
             <p class="panel notice">{t("Review checks the syntax and shows what will change. Clients get nothing until you publish.")}</p>
           ) : (
             <>
-              {base !== null && reviewed.diff.from !== base.revision && (
-                <p class="banner warn">{t("The document was changed while you edited it. Publishing replaces that change, as the diff shows.")}</p>
+              {hasConflict ? (
+                <>
+                  <Conflict current={reviewed} />
+                  <label class="check"><input type="checkbox" name="replace" checked={acceptsConflict} onChange={() => setAcceptsConflict(!acceptsConflict)} /> {t("Replace that change")}</label>
+                </>
+              ) : (
+                isNew && base !== null && reviewed.diff.from !== base.revision && <p class="banner warn">{t("The main version was changed while you edited this. The diff compares with its new content.")}</p>
               )}
               {problem === undefined ? (
                 <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? t("Valid {syntax}", { syntax: reviewed.syntax }) : t("This type has no syntax check.")}</p>
               ) : (
                 <>
-                  <p class="banner bad"><Text value={problem.line > 0 ? t("Line {line}: {message}", { line: problem.line, message: problem.message }) : problem.message} /></p>
+                  <p class="banner bad">{t("Invalid {syntax}.", { syntax: reviewed.syntax })} <Text value={problem.line > 0 ? t("Line {line}: {message}", { line: problem.line, message: fromNode(problem.message) }) : fromNode(problem.message)} /></p>
                   <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> {t("Publish despite this error")}</label>
                 </>
               )}
@@ -127,6 +136,15 @@ export function DocumentEditor({ base, isGray, close }: Props) {
         </div>
       </div>
     </Dialog>
+  );
+}
+
+function Conflict({ current: { revision, gray } }: { current: DocumentPreview }) {
+  return (
+    <div class="banner warn">
+      <p>{revision === 0 ? t("This version was ended or deleted while you edited it. Publishing creates it again.") : t("The document was changed while you edited it. Publishing replaces that change, as the diff shows.")}</p>
+      {gray !== undefined && <p><Text value={t("It now has the addresses {addresses} and the labels {labels}.", { addresses: gray.addresses.join(", ") || t("none"), labels: formatLabels(gray.labels) || t("none") })} /></p>}
+    </div>
   );
 }
 

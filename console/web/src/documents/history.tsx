@@ -42,7 +42,7 @@ export function DocumentHistory({ versions, rollBack }: { versions: DocumentVers
         <div>
           <div class="title">
             <p>{t("Changes of revision {revision}", { revision: selected.revision })}</p>
-            {!selected.current && <button type="button" onClick={() => rollBack(selected)}>{selected.operation === "REMOVE" ? t("Restore this content…") : t("Roll back to this…")}</button>}
+            {!selected.current && <button type="button" onClick={() => rollBack(selected)}>{selected.gray !== undefined ? t("Restore this gray version…") : selected.operation === "REMOVE" ? t("Restore this content…") : t("Roll back to this…")}</button>}
           </div>
           <VersionDiff to={selected} />
         </div>

@@ -1,15 +1,17 @@
 import { useState } from "preact/hooks";
+import { unchanged } from "../api/errors";
 import { type KvStore, kvApi } from "../api/kv";
 import type { KvKey } from "../api/schema";
-import { Dialog } from "../dialog";
+import { Dialog, InputError } from "../dialog";
 import { bytes } from "../format";
 import { Field, editedTextOf, textOf } from "../forms";
-import { link } from "../hash-router";
-import { t } from "../i18n";
+import { link, linkBack } from "../hash-router";
+import { t, tx } from "../i18n";
 import { useLive } from "../live";
 import { Facts, ResourceHeading } from "../page-parts";
 import { PayloadViewer } from "../payload-viewer";
 import { usePolled } from "../polling";
+import { Text } from "../text";
 
 const POLL_INTERVAL_MS = 2_000;
 const EDITOR_ROWS = 14;
@@ -23,18 +25,33 @@ export function KeyPage({ store, name }: { store: KvStore; name: string }) {
   const { canWrite } = useLive();
   const [epoch, setEpoch] = useState(0);
   const [edited, setEdited] = useState<KvKey | null>(null);
+  const [deleted, setDeleted] = useState<KvKey | null>(null);
   const { value: entry, notFound, problem } = usePolled(name, () => kvApi.key(store, name), epoch, POLL_INTERVAL_MS);
   const save = async (old: KvKey, fields: FormData) => {
-    await kvApi.update(store, old, editedTextOf(fields, "value", old.value));
+    const value = editedTextOf(fields, "value", old.value);
+    if (value === old.value) {
+      throw unchanged();
+    }
+    await kvApi.update(store, old, value);
     setEpoch((n) => n + 1);
+  };
+  const remove = async (old: KvKey) => {
+    await kvApi.remove(store, old);
+    location.hash = linkBack(store, "keys");
   };
   return (
     <>
-      <ResourceHeading name={name} up={link(store)} upLabel={t("list|Keys")}>
+      <ResourceHeading name={name} up={linkBack(store, "keys")} upLabel={t("list|Keys")}>
         {canWrite && !notFound && entry?.encoding === "utf8" && <button type="button" onClick={() => setEdited(entry)}>{t("Edit…")}</button>}
+        {canWrite && !notFound && entry !== null && <button type="button" class="danger" onClick={() => setDeleted(entry)}>{t("Delete…")}</button>}
       </ResourceHeading>
+      {deleted !== null && (
+        <Dialog title={t("Delete key")} action={t("Delete")} danger close={() => setDeleted(null)} run={() => remove(deleted)}>
+          <p>{tx("This deletes {name}.", { name: <Text value={name} /> })} {t("If it is a lock, another client can take it.")}</p>
+        </Dialog>
+      )}
       {edited !== null && (
-        <Dialog title={t("Edit value")} action={t("Save")} wide ignoresEscape close={() => setEdited(null)} run={(fields) => save(edited, fields)}>
+        <Dialog title={t("Edit value")} action={t("Save")} wide close={() => setEdited(null)} run={(fields) => save(edited, fields)}>
           <Field label={t("Value")} name="value" value={edited.value} rows={EDITOR_ROWS} />
         </Dialog>
       )}
@@ -55,11 +72,14 @@ export function KeyPage({ store, name }: { store: KvStore; name: string }) {
 export function NewKey({ store, close }: { store: KvStore; close: () => void }) {
   const create = async (fields: FormData) => {
     const key = textOf(fields, "key");
-    await kvApi.create(store, key, editedTextOf(fields, "value", ""));
+    if (store === "consul" && key.startsWith("/")) {
+      throw new InputError(t("A Consul key must not start with a slash, because clients remove it."));
+    }
+    await kvApi.create(store, key, textOf(fields, "value"));
     location.hash = link(store, "keys", key);
   };
   return (
-    <Dialog title={t("New key")} action={t("Create")} wide ignoresEscape close={close} run={create}>
+    <Dialog title={t("New key")} action={t("Create")} wide close={close} run={create}>
       <Field label={t("Key")} name="key" required />
       <Field label={t("Value")} name="value" rows={EDITOR_ROWS} />
     </Dialog>

@@ -3,7 +3,7 @@ import { type KvStore, kvApi } from "../api/kv";
 import type { KvKey, KvLease } from "../api/schema";
 import { RowLink } from "../data-table";
 import { bytes, count } from "../format";
-import { link } from "../hash-router";
+import { link, linkBack } from "../hash-router";
 import { t, tx, verbatim } from "../i18n";
 import { useLive } from "../live";
 import { CursorList, PayloadStart } from "../mqtt-jms/parts";
@@ -15,6 +15,8 @@ import { KeyPage, NewKey, leaseTitle } from "./key";
 export function KvPage({ store, names: [tab, key] }: { store: KvStore; names: string[] }) {
   const { canWrite } = useLive();
   const [isCreating, setCreating] = useState(false);
+  // Only operators may read keys.
+  const current = tab === "leases" || !canWrite ? "leases" : "keys";
   if (key) {
     return <KeyPage key={key} store={store} name={key} />;
   }
@@ -25,8 +27,8 @@ export function KvPage({ store, names: [tab, key] }: { store: KvStore; names: st
         {canWrite && <button type="button" onClick={() => setCreating(true)}>{t("New key…")}</button>}
       </div>
       {isCreating && <NewKey store={store} close={() => setCreating(false)} />}
-      <Tabs titles={{ keys: t("list|Keys"), leases: store === "etcd" ? t("Leases") : t("Sessions") }} current={tab === "leases" ? tab : "keys"} href={(each) => link(store, each)} />
-      {tab === "leases" ? <Leases store={store} /> : <Keys store={store} />}
+      <Tabs titles={{ ...(canWrite && { keys: t("list|Keys") }), leases: store === "etcd" ? t("Leases") : t("Sessions") }} current={current} href={(each) => linkBack(store, each)} />
+      {current === "leases" ? <Leases store={store} /> : <Keys store={store} />}
     </>
   );
 }
@@ -41,7 +43,7 @@ function Keys({ store }: { store: KvStore }) {
     <CursorList<KvKey>
       empty={t("No keys. Clients can connect if {setting} is set.", { setting: store + verbatim(".enabled") })}
       texts={{ ...DELETION, title: t("Delete key"), question: (name) => tx("This deletes {name}.", { name }) }}
-      search={t("Find by start of key")}
+      search={{ label: t("Find by start of key"), noMatch: t("No key starts with this text.") }}
       read={(cursor, prefix) => kvApi.keys(store, cursor, prefix)}
       nameOf={(each) => each.key}
       warning={t("If it is a lock, another client can take it.")}

@@ -9,7 +9,7 @@ import { CursorList, PayloadStart, ProtocolPage, type Tab, useDeletion } from ".
 
 const TABS: [Tab, Tab] = [
   { name: "subscriptions", title: t("Durable subscriptions"), List: Subscriptions },
-  { name: "scheduled", title: t("Scheduled messages"), List: ScheduledMessages },
+  { name: "scheduled", title: t("Scheduled messages"), List: ScheduledMessages, hasMessages: true },
 ];
 
 export function Jms({ names }: { names: string[] }) {

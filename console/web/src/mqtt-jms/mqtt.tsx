@@ -9,7 +9,7 @@ import { CursorList, PayloadStart, ProtocolPage, type Tab } from "./parts";
 
 const TABS: [Tab, Tab] = [
   { name: "sessions", title: t("Sessions"), List: Sessions },
-  { name: "retained", title: t("Retained messages"), List: RetainedMessages },
+  { name: "retained", title: t("Retained messages"), List: RetainedMessages, hasMessages: true },
 ];
 
 export function Mqtt({ names }: { names: string[] }) {
@@ -30,8 +30,8 @@ function Sessions({ vhost }: { vhost: string }) {
         question: (name) => tx("This deletes the session {name}.", { name }),
         done: (name) => t("The session {name} was deleted.", { name }),
       }}
-      search={t("Find by start of client id")}
-      read={(cursor, prefix) => mqttApi.sessions(vhost, cursor, prefix)}
+      search={{ label: t("Find by client id"), noMatch: t("No client id matches the search."), isScan: true }}
+      read={(cursor, find) => mqttApi.sessions(vhost, cursor, find)}
       nameOf={(each) => each.clientId}
       warning={t("Its subscriptions and messages are lost, its connection is closed, and its will is published.")}
       remove={(each) => mqttApi.deleteSession(vhost, each.clientId)}
@@ -61,14 +61,14 @@ function RetainedMessages({ vhost }: { vhost: string }) {
         question: (name) => tx("This deletes the retained message {name}.", { name }),
         done: (name) => t("The retained message {name} was deleted.", { name }),
       }}
-      search={t("Find by start of topic")}
-      read={(cursor, prefix) => mqttApi.retained(vhost, cursor, prefix)}
+      search={{ label: t("Find by topic"), noMatch: t("No topic matches the search."), isScan: true }}
+      read={(cursor, find) => mqttApi.retained(vhost, cursor, find)}
       nameOf={(each) => each.topic}
       warning={t("New subscribers no longer receive it.")}
       remove={(each) => mqttApi.deleteRetained(vhost, each.topic)}
       columns={[
         { title: t("Topic"), kind: "name", cell: (each) => <Text value={each.topic} /> },
-        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart of={each} /> },
+        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart key={each.topic + each.payload} of={each} load={() => mqttApi.wholeRetained(vhost, each.topic)} /> },
         { title: t("Size"), kind: "number", cell: (each) => bytes(each.bytes) },
         { title: "QoS", kind: "number", cell: (each) => each.qos },
         { title: t("Expires"), cell: ({ expiresMs }) => (expiresMs === undefined ? t("expiry|never") : dateTime(expiresMs)) },

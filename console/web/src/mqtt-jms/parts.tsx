@@ -3,36 +3,43 @@ import { useState } from "preact/hooks";
 import { CursorTable } from "../cursor-table";
 import type { Column } from "../data-table";
 import { Dialog } from "../dialog";
-import { link } from "../hash-router";
+import { linkBack, rememberViewAs, setViewParams, useHashLocation } from "../hash-router";
 import { t } from "../i18n";
 import { live, useLive } from "../live";
 import { Tabs } from "../page-parts";
 import { VhostSelector } from "../paging";
+import { type Content, WholePayload } from "../payload-viewer";
 import { usePolled } from "../polling";
 import { Search } from "../search";
 import { StatusMessage } from "../status-message";
 import { plainText, Text } from "../text";
 
 const POLL_INTERVAL_MS = 2_000;
+const SCAN_INTERVAL_MS = 30_000;
+const MAX_START_LENGTH = 2_000;
 
 export interface Tab {
   name: string;
   title: string;
   List: ComponentType<{ vhost: string }>;
+  /** Whether it shows messages, which only operators may read. */
+  hasMessages?: boolean;
 }
 
 /** A page with the path `tab/vhost`. */
 export function ProtocolPage({ title, tabs, names }: { title: string; tabs: [Tab, ...Tab[]]; names: string[] }) {
   const page = title.toLowerCase();
-  const { name, List } = tabs.find((tab) => tab.name === names[0]) ?? tabs[0];
+  const offered = tabs.filter((tab) => !tab.hasMessages || live.canWrite);
+  const { name, List } = offered.find((tab) => tab.name === names[0]) ?? tabs[0];
   const vhost = names[1] || live.defaultVhost;
+  rememberViewAs(page, name, vhost);
   return (
     <>
       <div class="title">
         <h1>{title}</h1>
         <VhostSelector page={[page, name]} vhost={vhost} />
       </div>
-      <Tabs titles={Object.fromEntries(tabs.map((tab) => [tab.name, tab.title]))} current={name} href={(tab) => link(page, tab, vhost)} />
+      <Tabs titles={Object.fromEntries(offered.map((tab) => [tab.name, tab.title]))} current={name} href={(tab) => linkBack(page, tab, vhost)} />
       <List key={vhost} vhost={vhost} />
     </>
   );
@@ -75,42 +82,45 @@ export function useDeletion<T>({ texts, nameOf, warning, remove }: Deletion<T>) 
 }
 
 interface CursorListProps<T> extends Deletion<T> {
-  read: (cursor: string, prefix: string) => Promise<{ items: T[]; cursor?: string }>;
+  read: (cursor: string, find: string) => Promise<{ items: T[]; cursor?: string }>;
   columns: Column<T>[];
-  /** The label of the search field, if the list can be filtered by prefix. */
-  search?: string;
+  /** Present if the list can be searched. */
+  search?: { label: string; noMatch: string; isScan?: boolean };
   empty: string;
 }
 
 /** A list that is paged by cursor, and whose items can be deleted. */
 export function CursorList<T>({ read, columns, search, empty, ...deletion }: CursorListProps<T>) {
-  const [cursors, setCursors] = useState<string[]>([]);
-  const [prefix, setPrefix] = useState("");
+  const find = useHashLocation().params.get("find") ?? "";
+  const [paging, setPaging] = useState({ find, cursors: [] as string[] });
+  const cursors = paging.find === find ? paging.cursors : [];
   const { actions, dialog, epoch } = useDeletion(deletion);
   const cursor = cursors[0] ?? "";
-  const { value: page, notFound, problem } = usePolled(JSON.stringify([cursor, prefix]), () => read(cursor, prefix), epoch, POLL_INTERVAL_MS);
-  const find = (value: string) => {
-    setPrefix(value);
-    setCursors([]);
-  };
+  const { value: page, notFound, problem } = usePolled(JSON.stringify([cursor, find]), () => read(cursor, find), epoch, find !== "" && search?.isScan ? SCAN_INTERVAL_MS : POLL_INTERVAL_MS);
   return (
     <>
-      {search !== undefined && <div class="title toolbar"><Search label={search} value={prefix} onInput={find} /></div>}
+      {search !== undefined && <div class="title toolbar"><Search label={search.label} value={find} onInput={(text) => setViewParams({ find: text }, false)} /></div>}
       {dialog}
       {notFound || problem !== "" ? (
         <p class="panel notice">{notFound ? t("This virtual host does not exist.") : problem}</p>
       ) : (
-        page !== null && <CursorTable page={page} columns={[...columns, ...actions]} empty={empty} cursors={cursors} setCursors={setCursors} />
+        page !== null && <CursorTable page={page} columns={[...columns, ...actions]} empty={find === "" || search === undefined ? empty : search.noMatch} cursors={cursors} setCursors={(next) => setPaging({ find, cursors: next })} />
       )}
     </>
   );
 }
 
-export function PayloadStart({ of }: { of: { payload: string; encoding: string; truncated: boolean } }) {
+/** @param load reads the whole payload, if the list can */
+export function PayloadStart({ of, load }: { of: Content; load?: () => Promise<Content> }) {
+  const [isOpen, setOpen] = useState(false);
+  if (isOpen && load !== undefined) {
+    return <WholePayload title={t("Payload")} start={of} load={load} />;
+  }
   return (
     <>
-      <code><Text value={of.payload + (of.truncated ? "…" : "")} /></code>
+      <code><Text value={of.payload + (of.truncated ? "…" : "")} max={MAX_START_LENGTH} /></code>
       {of.encoding === "base64" && <span class="tag">base64</span>}
+      {load !== undefined && <> <button type="button" class="inline" onClick={() => setOpen(true)}>{t("View")}</button></>}
     </>
   );
 }

@@ -77,8 +77,7 @@ function Database({ number, search }: { number: number; search: string }) {
 function Keys({ database, search, epoch }: { database: number; search: string; epoch: number }) {
   const [cursors, setCursors] = useState<string[]>([]);
   const cursor = cursors[0] ?? "0";
-  const pattern = /[*?]/.test(search) ? search : `*${search.replaceAll("[", "\\[")}*`;
-  const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, pattern, cursor), epoch);
+  const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, search, cursor), epoch);
   const columns: Column<RedisKey>[] = [
     { title: t("Key"), kind: "name", cell: (key) => <RowLink href={keyLink(database, key.name, search)} name={key.name || '""'} /> },
     { title: t("Type"), cell: (key) => key.type },
@@ -88,6 +87,8 @@ function Keys({ database, search, epoch }: { database: number; search: string; e
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
-  const empty = page?.cursor !== undefined ? t("No match so far. Next continues the search.") : cursors.length > 0 ? t("No further keys.") : t("No key matches the search.");
-  return page && <CursorTable page={page} columns={columns} empty={empty} cursors={cursors} setCursors={setCursors} />;
+  if (page === null) {
+    return <p class="panel notice list">{t("Searching…")}</p>;
+  }
+  return <CursorTable page={page} columns={columns} empty={t("No key matches the search.")} cursors={cursors} setCursors={setCursors} />;
 }

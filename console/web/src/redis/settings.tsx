@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { redisApi } from "../api/redis";
 import type { RedisDatabase, RedisStatus } from "../api/schema";
 import { Dialog } from "../dialog";
@@ -20,8 +21,9 @@ const POLICIES: Record<RedisDatabase["eviction"], string> = {
 };
 
 export function EvictionDialog({ database, close }: { database: RedisDatabase; close: () => void }) {
+  const [seen] = useState(database);
   const save = async (fields: FormData) => {
-    await redisApi.setEviction(database.number, textOf(fields, "eviction"));
+    await redisApi.setEviction(seen, textOf(fields, "eviction"));
   };
   return (
     <Dialog title={t("Eviction of database {number}", { number: database.number })} action={t("Save")} run={save} close={close}>
@@ -31,11 +33,12 @@ export function EvictionDialog({ database, close }: { database: RedisDatabase; c
 }
 
 export function MemoryLimitDialog({ status, close }: { status: RedisStatus; close: () => void }) {
+  const [seen] = useState(status);
   const save = async (fields: FormData) => {
-    await redisApi.setMemoryLimit(Number(textOf(fields, "limit")) * MIB);
+    await redisApi.setMemoryLimit(seen, Number(textOf(fields, "limit")) * MIB);
   };
   return (
-    <Dialog title={t("Memory limit")} action={t("Save")} run={save} close={close}>
+    <Dialog title={t("Memory limit")} scope="" action={t("Save")} run={save} close={close}>
       <Field label={t("MiB for all namespaces")} name="limit" type="number" min={1} value={status.automaticLimit ? "" : String(Math.ceil(status.maxBytes / MIB))} note={t("Leave empty for the memory that other stored state leaves.")} />
     </Dialog>
   );

@@ -1,8 +1,10 @@
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { redisApi } from "../api/redis";
 import type { RedisElement, RedisKey } from "../api/schema";
 import type { Column } from "../data-table";
-import { Dialog } from "../dialog";
+import { Dialog, InputError } from "../dialog";
+import { DownloadButton } from "../download-button";
 import { ago, bytes, count } from "../format";
 import { t, tx } from "../i18n";
 import { indented } from "../json";
@@ -17,19 +19,23 @@ const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
 const LABELS: Partial<Record<RedisKey["type"], string>> = { hash: t("Field"), list: t("Index"), zset: t("Score"), stream: t("Id") };
 
-const VALUE: Column<RedisElement> = {
-  title: t("Value"),
-  kind: "name",
-  cell: ({ value, truncated }) => <><Text value={value} max={SHOWN_CHARACTERS} />{truncated && <span class="tag">{t("truncated")}</span>}</>,
-};
+/** Reverses the `\xNN` notation of the admin API. */
+function toBlob(value: string): Blob {
+  return new Blob(value.split(/\\x([\da-f]{2})/i).map((part, at) => (at % 2 === 0 ? part : Uint8Array.of(parseInt(part, 16)))));
+}
 
 export function ttlOf(key: RedisKey): string {
   return key.ttlMs === undefined ? "–" : ago(key.ttlMs);
 }
 
-function columnsOf(key: RedisKey): Column<RedisElement>[] {
+function columnsOf(key: RedisKey, download: (element: RedisElement) => ComponentChildren): Column<RedisElement>[] {
   const title = LABELS[key.type];
-  return title === undefined ? [VALUE] : [{ title, kind: "name", cell: ({ label }) => <Text value={label} /> }, VALUE];
+  const value: Column<RedisElement> = {
+    title: t("Value"),
+    kind: "name",
+    cell: (element) => <><Text value={element.value} max={SHOWN_CHARACTERS} />{element.truncated && <><span class="tag">{t("truncated")}</span> {download(element)}</>}</>,
+  };
+  return title === undefined ? [value] : [{ title, kind: "name", cell: ({ label }) => <Text value={label} /> }, value];
 }
 
 function actionColumns(key: RedisKey, open: (action: KeyAction) => void): Column<RedisElement>[] {
@@ -59,6 +65,14 @@ export function RedisValuePage({ database, name, up }: { database: number; name:
     setAction(null);
     setEpoch(epoch + 1);
   };
+  const loadWhole = async (start: RedisElement) => {
+    const matches = (await redisApi.wholeValue(database, name, cursor)).items.filter((each) => each.label === start.label && (page?.key.type === "string" || each.value.startsWith(start.value)));
+    if (matches.length !== 1 || matches[0]!.truncated) {
+      throw new InputError(t("The value has changed, or is too large to load whole. Use a client."));
+    }
+    return toBlob(matches[0]!.value);
+  };
+  const download = (element: RedisElement) => <DownloadButton name="value.bin" load={() => loadWhole(element)} />;
   const remove = async () => {
     await redisApi.deleteKey(database, name);
     location.hash = up;
@@ -79,11 +93,14 @@ export function RedisValuePage({ database, name, up }: { database: number; name:
       ) : page && (
         <>
           <Facts tiles values={{ [t("Type")]: page.key.type, [t("Length")]: count(page.length), [t("Expires in")]: ttlOf(page.key), [t("Memory")]: bytes(page.key.bytes) }} />
-          <h2>{string?.truncated ? t("Start of the value") : t("Value")}</h2>
+          <div class="title">
+            <h2>{string?.truncated ? t("Start of the value") : t("Value")}</h2>
+            {string && download(string)}
+          </div>
           {string ? (
             <Payload value={indented(withLineFeeds(string.value)) ?? withLineFeeds(string.value)} max={SHOWN_CHARACTERS} />
           ) : (
-            <CursorTable page={page} columns={[...columnsOf(page.key), ...actionColumns(page.key, setAction)]} empty={t("No elements.")} cursors={cursors} setCursors={setCursors} />
+            <CursorTable page={page} columns={[...columnsOf(page.key, download), ...actionColumns(page.key, setAction)]} empty={t("No elements.")} cursors={cursors} setCursors={setCursors} />
           )}
         </>
       )}

@@ -3,13 +3,13 @@ import { rocketMqApi } from "../api/rocketmq";
 import type { RocketMqMessage, RocketMqMessages } from "../api/schema";
 import type { Column } from "../data-table";
 import { Dialog } from "../dialog";
-import { bytes, dateTime } from "../format";
+import { dateTime } from "../format";
 import { link } from "../hash-router";
 import { fromNode, t } from "../i18n";
-import { PayloadViewer } from "../payload-viewer";
+import { PayloadViewer, WholePayload } from "../payload-viewer";
 import { usePolled } from "../polling";
 import { StatusMessage } from "../status-message";
-import { Text } from "../text";
+import { Text, plainText } from "../text";
 import { LocalTable } from "./local-table";
 
 const POLL_INTERVAL_MS = 5_000;
@@ -30,6 +30,8 @@ const HALF_ACTIONS = [
 ];
 
 const DELAYED_ACTIONS = [resolve(t("Deliver"), "deliver", t("Consumers will receive it now.")), resolve(t("Delete"), "cancel", t("It will never be delivered."))];
+
+const contentOf = ({ body, encoding, bytes }: RocketMqMessage, loadedBytes: number) => ({ payload: body, encoding, truncated: bytes > loadedBytes });
 
 function stateOf({ state, dueMs = 0, checks = 0, queue, offset, retries }: RocketMqMessage): string {
   if (state === "stored") {
@@ -71,16 +73,16 @@ export function MessageTable({ items, empty, actions = [], onDone }: { items: Ro
       {open !== null && (
         <Dialog
           wide
-          title={t("Message {id}", { id: open.message.id })}
+          title={t("Message {id}", { id: plainText(open.message.messageId) })}
           action={open.action.label}
           close={() => setOpen(null)}
           run={async () => {
             await open.action.run(open.message);
-            onDone?.(t("{label}: done for message {id}.", { label: open.action.label, id: open.message.id }));
+            onDone?.(t("{label}: done for message {id}.", { label: open.action.label, id: plainText(open.message.messageId) }));
           }}
         >
           <p>{open.action.consequence}</p>
-          <PayloadViewer title={open.message.bytes > PREVIEW_BYTES ? t("Body (first 4 KiB of {size})", { size: bytes(open.message.bytes) }) : t("Body")} value={open.message.body} encoding={open.message.encoding} />
+          <WholePayload title={t("Body")} start={contentOf(open.message, PREVIEW_BYTES)} load={() => rocketMqApi.whole(open.message).then((whole) => whole && contentOf(whole, Infinity))} />
           <PayloadViewer title={t("Properties")} value={JSON.stringify(open.message.properties)} encoding="text" />
         </Dialog>
       )}

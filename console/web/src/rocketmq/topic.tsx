@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { rocketMqApi } from "../api/rocketmq";
 import { dateTimeMs } from "../format";
 import { Field, textOf } from "../forms";
-import { link, linkBack } from "../hash-router";
+import { linkBack, setViewParams, useHashLocation } from "../hash-router";
 import { t } from "../i18n";
 import { live } from "../live";
 import { ResourceHeading, Tabs } from "../page-parts";
@@ -19,7 +19,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
       <ResourceHeading name={name} up={linkBack("rocketmq", "topics")} upLabel={t("All topics")} />
       {live.canWrite ? (
         <>
-          <Tabs titles={TABS} current={current} href={(each) => link("rocketmq", "topics", name, each)} />
+          <Tabs titles={TABS} current={current} href={(each) => linkBack("rocketmq", "topics", name, each)} />
           {current === "find" ? <Finder topic={name} /> : <PendingMessages key={current} topic={name} half={current === "half"} empty={current === "half" ? t("No half messages.") : t("No delayed messages.")} />}
         </>
       ) : (
@@ -30,20 +30,22 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
 }
 
 function Finder({ topic }: { topic: string }) {
-  const [search, setSearch] = useState({ text: "", number: 0 });
+  const text = useHashLocation().params.get("key") ?? "";
+  const [searches, setSearches] = useState(0);
   return (
     <>
       <form
         class="filters"
         onSubmit={(event) => {
           event.preventDefault();
-          setSearch({ text: textOf(new FormData(event.currentTarget), "key").trim(), number: search.number + 1 });
+          setViewParams({ key: textOf(new FormData(event.currentTarget), "key").trim() }, true);
+          setSearches(searches + 1);
         }}
       >
-        <Field label={t("Key or message ID")} name="key" required />
+        <Field key={text} label={t("Key or message ID")} name="key" value={text} required />
         <button type="submit" class="primary">{t("Search")}</button>
       </form>
-      {search.text !== "" && <Matches key={search.number} topic={topic} text={search.text} />}
+      {text !== "" && <Matches key={searches + text} topic={topic} text={text} />}
     </>
   );
 }
@@ -56,7 +58,8 @@ function Matches({ topic, text }: { topic: string; text: string }) {
   }
   return (
     <>
-      <MessageTable items={found.items} empty={t("No message was found.")} />
+      <MessageTable items={found.items} empty={found.searchedToMs === undefined && !found.pendingIncomplete ? t("No message was found.") : t("No message was found so far.")} />
+      {found.pendingIncomplete && <p>{t("Not all delayed and half messages were searched. Their tabs list them.")}</p>}
       {found.searchedToMs !== undefined && (
         <p>{t("The search stopped at {time}.", { time: dateTimeMs(found.searchedToMs) })} <button type="button" onClick={() => setUntilMs(String(found.searchedToMs))}>{t("Search older messages")}</button></p>
       )}

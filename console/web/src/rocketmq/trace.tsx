@@ -3,7 +3,7 @@ import { rocketMqApi } from "../api/rocketmq";
 import type { RocketMqTraceEvent } from "../api/schema";
 import type { Column } from "../data-table";
 import { dateTimeMs } from "../format";
-import { link } from "../hash-router";
+import { link, linkBack } from "../hash-router";
 import { fromNode, t } from "../i18n";
 import { ResourceHeading } from "../page-parts";
 import { usePolled } from "../polling";
@@ -29,7 +29,7 @@ export function TracePage({ topic, id }: { topic: string; id: string }) {
   const { value: trace, problem, notFound } = usePolled("trace", () => rocketMqApi.trace(topic, id), refreshes);
   return (
     <div class="listing">
-      <ResourceHeading name={t("Trace of {id}", { id })} up={link("rocketmq", "topics", topic)} upLabel={t("Topic {topic}", { topic: plainText(topic) })}>
+      <ResourceHeading name={t("Trace of {id}", { id })} up={linkBack("rocketmq", "topics", topic)} upLabel={t("Topic {topic}", { topic: plainText(topic) })}>
         <button type="button" onClick={() => setRefreshes((n) => n + 1)}>{t("Refresh")}</button>
       </ResourceHeading>
       {trace === null ? (

@@ -171,6 +171,7 @@ class ConsoleDocumentsTest {
         browser.click("Publish");
         browser.click("Review");
         browser.awaitText(".removed", "concurrent");
+        browser.script("document.querySelector('[name=replace]').click()");
         submit("Publish");
         assertThat(client.get("mixed", GROUP)).isEqualTo("a\nb\nc");
     }

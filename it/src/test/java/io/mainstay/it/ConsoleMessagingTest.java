@@ -262,16 +262,9 @@ class ConsoleMessagingTest {
         browser.awaitText(".fields th", "x-first-death-queue");
 
         browser.click("Move messages\u2026");
-        Conditions.await(
-                "the queue where it died",
-                TIMEOUT,
-                () ->
-                        "orders"
-                                .equals(
-                                        browser.script(
-                                                "return document.querySelector('[name=target]')?.value")));
+        browser.awaitText("dialog", "The queues include orders.");
         browser.click("Move");
-        browser.awaitText("[role=status]", "3 messages moved");
+        browser.awaitText("[role=status]", "3 messages returned");
         browser.awaitText(".tiles > div", "Ready\n0");
         assertThat(new String(channel.basicGet("orders", true).getBody(), StandardCharsets.UTF_8))
                 .isEqualTo("m0");
@@ -412,7 +405,7 @@ class ConsoleMessagingTest {
         browser.awaitText(".messages tbody td", "121");
         browser.script("document.querySelector('.messages .disclose').click()");
         browser.awaitText(".payload", "{\n  \"id\": 12345678901234567890,\n  \"lines\": []\n}");
-        browser.click("Raw");
+        browser.click("Text");
         browser.awaitText(".payload", "{\"id\":12345678901234567890,\"lines\":[]}");
         channel.queuePurge("searched");
     }

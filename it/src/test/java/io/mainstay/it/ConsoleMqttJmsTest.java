@@ -51,7 +51,7 @@ class ConsoleMqttJmsTest {
             browser.awaitText("tbody", "plant/69");
             browser.type("/<b");
             browser.awaitText("tbody tr:only-child", "<i>on</i>");
-            deleteOnlyRow(browser, "mqtt-retained", "No retained messages.");
+            deleteOnlyRow(browser, "mqtt-retained", "No topic matches the search.");
 
             browser.click("JMS");
             deleteOnlyRow(browser, "jms-subscriptions", "No durable subscriptions.");

@@ -20,10 +20,10 @@ abstract class ConsoleOverviewCases extends ConsoleCases {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(".tiles > div", "Instances\n1");
         Conditions.await(
-                "six plots with a line each",
+                "ten plots with a line each",
                 Duration.ofSeconds(60),
                 () ->
-                        Long.valueOf(6)
+                        Long.valueOf(10)
                                 .equals(
                                         browser.script(
                                                 "return document.querySelectorAll('.plot canvas').length")));

@@ -173,6 +173,23 @@ class ConsolePresentationTest {
     }
 
     @Test
+    void nacosTableFitsASmallLaptop() throws Exception {
+        String instance =
+                "/nacos/v1/ns/instance?serviceName=payment-service&ephemeral=true&enabled=false&ip=127.100.100.100&port=18080";
+        assertThat(TestHttp.call("POST", "http://" + node.nacosAddress() + instance, "").status())
+                .isEqualTo(200);
+        browser.resizeWidth(1280);
+        open("registry");
+        browser.click("payment-service");
+        browser.awaitText(".detail td", "DEFAULT");
+        browser.saveScreenshots("nacos-service");
+        assertThat(
+                        browser.script(
+                                "const table = document.querySelector('.detail .scroll'); return table.scrollWidth - table.clientWidth"))
+                .isEqualTo(0L);
+    }
+
+    @Test
     void topicOnOneNodeHasOneReplica() throws Exception {
         put("messaging/topics/sales", Map.of("partitions", 2, "replicationFactor", 3));
         open("topics");

@@ -114,9 +114,9 @@ class ConsoleRedisTest {
             assertThat(browser.errors()).isEmpty();
 
             browser.click("Edit…");
-            browser.fill("value", "mine");
             client.call("SET note theirs");
             browser.awaitText(".payload", "theirs");
+            browser.fill("value", "mine");
             browser.click("Save");
             browser.awaitText("dialog [role=alert]", "was changed");
             browser.saveScreenshots("redis-conflict");

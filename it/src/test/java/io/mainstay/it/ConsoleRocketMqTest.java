@@ -5,10 +5,13 @@ import static io.mainstay.it.rocketmq.OrderApplications.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.it.rocketmq.OrderApplications;
 import io.mainstay.platform.sim.LongTest;
 import io.mainstay.testkit.TestHttp;
 
+import org.apache.rocketmq.common.message.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +83,13 @@ class ConsoleRocketMqTest {
 
             open("rocketmq/topics/orders/half");
             capture("half", "order-3");
+            open("rocketmq/topics/orders?key=order-3");
+            browser.awaitText("tbody", "half");
+            open("rocketmq/topics/orders/half");
+            browser.awaitText("button", "Commit…");
+            String id = browser.texts("tbody th").getFirst();
             browser.click("Commit…");
+            browser.awaitText("dialog h2", id);
             capture("commit", "<b>order-3</b>");
             submit("Commit");
             eventually(() -> assertThat(billed).containsOnly("order-1", "order-3"));
@@ -97,6 +106,19 @@ class ConsoleRocketMqTest {
             browser.click("View…");
             submit("Trace");
             capture("trace", "resent");
+
+            apps.producer()
+                    .send(
+                            new Message(
+                                    "large",
+                                    "",
+                                    "big",
+                                    ("x".repeat(5_000) + "END").getBytes(UTF_8)));
+            open("rocketmq/topics/large?key=big");
+            browser.click("View…");
+            browser.click("Load whole value");
+            browser.awaitText(".payload", "xEND");
+            browser.click("Cancel");
             assertThat(browser.errors()).allMatch(error -> error.contains("status of 404"));
         }
 
@@ -104,6 +126,7 @@ class ConsoleRocketMqTest {
         browser.click("New user…");
         browser.fill("name", "root");
         browser.fill("password", "a long password");
+        browser.fill("repeated", "a long password");
         submit("Create");
         open("admin/users/root");
         browser.click("New access key…");

@@ -184,6 +184,13 @@ public final class HeadlessBrowser implements AutoCloseable {
                 () -> {
                     WebElement field = driver.findElement(By.name(name));
                     field.clear();
+                    if (field.getTagName().equals("textarea")) {
+                        // clear() fires no input event, so an editor may have restored its text
+                        // since.
+                        script(
+                                "arguments[0].value = ''; arguments[0].dispatchEvent(new Event('input'))",
+                                field);
+                    }
                     field.sendKeys(text);
                     return true;
                 });

@@ -129,9 +129,9 @@ class TrafficPagesTest {
         browser.click("Create");
         browser.awaitText(".data", "\"max\": 1");
         browser.click("Edit data…");
-        browser.fill("data", "mine");
         shop.admin("PUT", znode, "{'text':'theirs'}");
         browser.awaitText(".data", "theirs");
+        browser.fill("data", "mine");
         browser.click("Save");
         browser.awaitText("dialog [role=alert]", "version");
         browser.saveScreenshots("znode");
