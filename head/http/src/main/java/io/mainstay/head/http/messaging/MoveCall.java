@@ -33,11 +33,13 @@ record MoveCall(AdminRequest request, Messaging messaging, VhostView vhost) {
 
     private void run(JsonRequestBody body) throws BadRequestException {
         boolean toOrigin = body.booleanValue("toOrigin", false);
-        String target = toOrigin ? body.string("target") : body.requiredString("target");
+        String target = body.string("target");
         int limit = body.intValue("limit", 1, MAX_MOVED, MAX_MOVED);
         long sequence = body.longValue("sequence", 0, Long.MAX_VALUE, -1);
         body.rejectUnknownFields();
-        if (toOrigin && target != null) {
+        if (!toOrigin) {
+            target = body.requiredString("target");
+        } else if (target != null) {
             throw new BadRequestException(
                     "target", "target cannot be combined with toOrigin", "one of the two");
         }
