@@ -38,5 +38,6 @@ export const jmsApi = {
   deleteSubscription: (vhost: string, subscription: schema.DurableSubscription) =>
     call("DELETE", `${vhostPath(vhost, "jms/subscriptions", subscription.name)}&clientId=${name(subscription.clientId)}`),
   scheduled: (vhost: string, cursor: string) => call<schema.ScheduledMessages>("GET", cursorPath(vhost, "jms/scheduled", cursor)),
+  wholeScheduled: (vhost: string, id: string) => readWhole<schema.ScheduledMessage>(vhostPath(vhost, "jms/scheduled", id)),
   deleteScheduled: (vhost: string, id: string) => call("DELETE", vhostPath(vhost, "jms/scheduled", id)),
 };

@@ -85,7 +85,7 @@ function ScheduledMessages({ vhost }: { vhost: string }) {
         { title: t("Due"), cell: (each) => dateTime(each.dueMs) },
         { title: t("Destination"), kind: "name", cell: (each) => <Text value={destinationOf(each)} /> },
         { title: t("Message id"), kind: "name", cell: (each) => <Text value={each.messageId ?? ""} /> },
-        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart of={each} /> },
+        { title: t("Payload"), kind: "name", cell: (each) => <PayloadStart key={each.id} of={each} load={() => jmsApi.wholeScheduled(vhost, each.id)} /> },
         { title: t("Size"), kind: "number", cell: (each) => bytes(each.bytes) },
       ]}
     />

@@ -39,7 +39,7 @@ class ConsoleMqttJmsTest {
             jms.setClientID("shop");
             Session session = jms.createSession(false, Session.AUTO_ACKNOWLEDGE);
             session.createDurableSubscriber(session.createTopic("prices"), MARKUP).close();
-            MqttJmsAdminTest.schedule(session, MARKUP, 3_600_000);
+            MqttJmsAdminTest.schedule(session, MARKUP + "x".repeat(300) + " the end", 3_600_000);
 
             browser.resizeWidth(1360);
             browser.navigate(node.httpUrl() + "/#/mqtt");
@@ -56,6 +56,10 @@ class ConsoleMqttJmsTest {
             browser.click("JMS");
             deleteOnlyRow(browser, "jms-subscriptions", "No durable subscriptions.");
             browser.click("Scheduled messages");
+            browser.awaitText("tbody", "xxx…");
+            browser.click("View");
+            browser.click("Load whole value");
+            browser.awaitText("tbody", "the end");
             deleteOnlyRow(browser, "jms-scheduled", "No scheduled messages.");
             assertThat(browser.errors()).isEmpty();
         }

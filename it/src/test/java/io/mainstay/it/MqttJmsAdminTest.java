@@ -211,10 +211,16 @@ class MqttJmsAdminTest {
             }
             assertThat(column("jms/scheduled?", "payload")).startsWith("in 1", "in 2", "in 3");
             assertThat(column("jms/scheduled?", "routingKey")).hasSize(4).containsOnly("reminders");
-            for (String id : column("jms/scheduled?", "id")) {
+            List<String> ids = column("jms/scheduled?", "id");
+            assertThat(get("jms/scheduled/" + ids.getFirst()).get("payload").asString())
+                    .isEqualTo("in 1");
+            assertThat(get("jms/scheduled/" + ids.getLast()).get("payload").asString().length())
+                    .isEqualTo(2 << 20);
+            for (String id : ids) {
                 assertThat(cli("jms scheduled list")).contains(id);
                 assertThat(cli("jms scheduled show " + id)).contains("reminders");
                 cli("jms scheduled delete --yes " + id);
+                assertThat(call("GET", "jms/scheduled/" + id).status()).isEqualTo(404);
                 assertThat(call("DELETE", "jms/scheduled/" + id).status()).isEqualTo(404);
             }
             assertThat(get("jms/scheduled").get("items")).isEmpty();

@@ -535,6 +535,7 @@ class AccessBoundariesTest {
                         "GET /messaging/jms/scheduled",
                         "DELETE /messaging/mqtt/sessions/c",
                         "DELETE /messaging/mqtt/retained/t",
+                        "GET /messaging/jms/scheduled/1-1",
                         "DELETE /messaging/jms/scheduled/1-1")) {
             api("viewer", request, "", 403);
             api("partial", request, "", 403);

@@ -51,7 +51,7 @@ class OneServerTest {
                             "(access|users|namespaces).*",
                             "messaging/(acls|bindings|definitions|exchanges|permissions|policies).*",
                             "messaging/(queues|quotas|topic|user-limits|vhost).*",
-                            "messaging/(groups/.group.|jms/scheduled|jms/subscriptions)"));
+                            "messaging/(groups/.group.|jms/scheduled.*|jms/subscriptions)"));
 
     private static TestNetwork network;
     private static TestCluster<NodeProcess> cluster;

@@ -10,7 +10,11 @@ public record PayloadPreview(int bytes, byte[] start) {
 
     /// @param available the payload, or a prefix of it
     public static PayloadPreview of(int bytes, ByteBuffer available) {
-        byte[] start = new byte[Math.min(MAX_BYTES, available.remaining())];
+        return of(bytes, available, MAX_BYTES);
+    }
+
+    public static PayloadPreview of(int bytes, ByteBuffer available, int maxBytes) {
+        byte[] start = new byte[Math.min(maxBytes, available.remaining())];
         available.duplicate().get(start);
         return new PayloadPreview(bytes, start);
     }

@@ -46,5 +46,8 @@ public interface ScheduledMessages {
     /// @param from the lowest id
     void list(QueueView exchange, Id from, int limit, Consumer<Result<List<Summary>>> done);
 
+    /// Reads a message with its whole payload, up to 16 MiB. A rejection is `NOT_FOUND` if it is no longer scheduled.
+    void read(QueueView exchange, Id id, Consumer<Result<Summary>> done);
+
     void delete(QueueView exchange, Id id, Consumer<Result<Deletion>> done);
 }

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.Appended;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.RaftGroup;
@@ -17,8 +18,9 @@ import java.util.function.Consumer;
 final class ScheduledMessageService implements ScheduledMessages {
     private static final int TIMEOUT_MS = 10_000;
 
+    /// @param isWhole whether to return whole payloads
     @Encoded
-    record ListRequest(long exchange, Id from, int limit) {}
+    record ListRequest(long exchange, Id from, int limit, @Appended boolean isWhole) {}
 
     @Encoded
     record DeleteRequest(long exchange, Id id) {}
@@ -53,7 +55,23 @@ final class ScheduledMessageService implements ScheduledMessages {
     @Override
     public void list(QueueView exchange, Id from, int limit, Consumer<Result<List<Summary>>> done) {
         leaders.callIdempotent(
-                exchange.group(), LIST, new ListRequest(exchange.id(), from, limit), done);
+                exchange.group(), LIST, new ListRequest(exchange.id(), from, limit, false), done);
+    }
+
+    @Override
+    public void read(QueueView exchange, Id id, Consumer<Result<Summary>> done) {
+        leaders.callIdempotent(
+                exchange.group(),
+                LIST,
+                new ListRequest(exchange.id(), id, 1, true),
+                result -> done.accept(result.flatMap(found -> select(found, id))));
+    }
+
+    private static Result<Summary> select(List<Summary> found, Id id) {
+        return !found.isEmpty() && found.getFirst().id().equals(id)
+                ? new Result.Applied<>(found.getFirst())
+                : new Result.Rejected<>(
+                        Result.Kind.NOT_FOUND, "the scheduled message was not found");
     }
 
     @Override
@@ -75,6 +93,7 @@ final class ScheduledMessageService implements ScheduledMessages {
                                 request.exchange,
                                 request.from,
                                 request.limit,
+                                request.isWhole,
                                 found -> done.accept(new Result.Applied<>(found))));
     }
 

@@ -3906,6 +3906,21 @@ paths:
     parameters:
       - { name: id, in: path, required: true, schema: { type: string } }
       - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: scheduledMessage
+      summary: Returns a scheduled message with its whole payload, up to 16 MiB. Requires the OPERATOR role.
+      parameters:
+        - { name: exchange, in: query, description: "An exchange of the type `x-delayed-message`.", schema: { type: string, default: amq.scheduler } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ScheduledMessage" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
       operationId: deleteScheduledMessage

@@ -117,9 +117,10 @@ public final class DelayedExchangeManager {
             long exchange,
             ScheduledMessages.Id from,
             int limit,
+            boolean isWhole,
             Consumer<List<ScheduledMessages.Summary>> done) {
         DelayedExchangeState state = machine.delayedExchange(exchange);
-        new DelayedMessagePreviewer(context.messageLoader())
+        new DelayedMessagePreviewer(context.messageLoader(), isWhole)
                 .read(
                         state == null ? List.of() : state.list(from.dueMs(), from.address(), limit),
                         done);

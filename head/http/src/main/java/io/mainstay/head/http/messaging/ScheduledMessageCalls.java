@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// `/api/v1/messaging/jms/scheduled`: lists and deletes scheduled messages.
+/// `/api/v1/messaging/jms/scheduled`: lists, shows and deletes scheduled messages.
 record ScheduledMessageCalls(Supplier<ScheduledMessages> scheduled) {
     private static final String PATH = "/api/v1/messaging/jms/scheduled";
 
@@ -33,6 +33,12 @@ record ScheduledMessageCalls(Supplier<ScheduledMessages> scheduled) {
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ScheduledMessagesJson.class),
                         this::list),
+                support.vhostRoute(
+                        HttpMethod.GET,
+                        PATH + "/{id}",
+                        MessagingCallSupport.OPERATE,
+                        ResponseType.of(ScheduledMessageJson.class),
+                        this::show),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         PATH + "/{id}",
@@ -84,6 +90,25 @@ record ScheduledMessageCalls(Supplier<ScheduledMessages> scheduled) {
                             from,
                             page.readLimit(),
                             request.onLoop(result -> request.respondTo(result, respond)));
+        }
+    }
+
+    private void show(AdminRequest request, Messaging messaging, VhostView vhost)
+            throws BadRequestException {
+        if (!VhostPermissionGuard.authorizeAllMessages(request, messaging, vhost)) {
+            return;
+        }
+        ScheduledMessages.Id id = ScheduledMessageJson.parseId("id", request.pathParam(0));
+        QueueView queue = delayQueue(request, vhost);
+        Consumer<ScheduledMessages.Summary> respond =
+                message -> request.respond(200, ScheduledMessageJson.of(message));
+        if (queue == null) {
+            request.respondError(
+                    404, Result.Kind.NOT_FOUND.name(), "the scheduled message was not found", "");
+        } else {
+            scheduled
+                    .get()
+                    .read(queue, id, request.onLoop(result -> request.respondTo(result, respond)));
         }
     }
 
