@@ -543,7 +543,7 @@ class AccessBoundariesTest {
                     "complete",
                     request,
                     "",
-                    request.startsWith("GET") && !request.endsWith("/t") ? 200 : 404);
+                    request.matches("GET .*/(retained|scheduled)") ? 200 : 404);
         }
     }
 }
