@@ -21,6 +21,7 @@ import io.mainstay.transactions.api.TransactionConflict;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionFilter;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -80,22 +81,43 @@ record NamespaceCoordinator(TransactionService service, String namespace, boolea
         return isDefault() ? done : outcome -> done.accept(toClient(outcome));
     }
 
-    /// Rejects a client's change to an internal transaction, and then returns false.
+    /// Rejects a client's change to a reserved gid, and then returns false.
     private boolean authorize(String gid, Consumer<Result<GlobalTransaction>> done) {
-        boolean isAllowed =
-                isInternal
-                        || (!InternalTransactions.isReserved(gid)
-                                && findLocal(gid)
-                                        .filter(InternalTransactions::isHalfMessage)
-                                        .isEmpty());
+        boolean isAllowed = isInternal || !InternalTransactions.isReserved(gid);
         if (!isAllowed) {
-            done.accept(
-                    new Result.Rejected<>(
-                            Result.Kind.INVALID,
-                            "The gid %s is reserved for the run of a job or for a half message: choose another."
-                                    .formatted(gid)));
+            done.accept(reserved(gid));
         }
         return isAllowed;
+    }
+
+    /// Like [#authorize], for a request that can decide a half message. One that was held before
+    /// finalizing has no reserved gid, so it must be looked up.
+    private void decide(String gid, Consumer<Result<GlobalTransaction>> done, Runnable decision) {
+        if (!authorize(gid, done)) {
+            return;
+        }
+        if (isInternal) {
+            decision.run();
+            return;
+        }
+        service.readLocalFirst(
+                stored(gid),
+                found -> {
+                    if (found.map(InternalTransactions::isHalfMessage).orElse(false)) {
+                        done.accept(reserved(gid));
+                    } else if (found.isApplied() || found.isRejectedAs(Result.Kind.NOT_FOUND)) {
+                        decision.run();
+                    } else {
+                        done.accept(found);
+                    }
+                });
+    }
+
+    private static Result<GlobalTransaction> reserved(String gid) {
+        return new Result.Rejected<>(
+                Result.Kind.INVALID,
+                "The gid %s is reserved for the run of a job or for a half message: choose another."
+                        .formatted(gid));
     }
 
     @Override
@@ -152,16 +174,18 @@ record NamespaceCoordinator(TransactionService service, String namespace, boolea
             TransactionDraft draft,
             SubmitOptions options,
             Consumer<Result<GlobalTransaction>> done) {
-        if (authorize(draft.gid(), done)) {
-            service.proposer().submit(stored(draft), options, translating(done));
+        Runnable submit =
+                () -> service.proposer().submit(stored(draft), options, translating(done));
+        if (draft.mode() == TransactionMode.MESSAGE) {
+            decide(draft.gid(), done, submit);
+        } else if (authorize(draft.gid(), done)) {
+            submit.run();
         }
     }
 
     @Override
     public void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
-        if (authorize(gid, done)) {
-            service.proposer().abort(stored(gid), reason, translating(done));
-        }
+        decide(gid, done, () -> service.proposer().abort(stored(gid), reason, translating(done)));
     }
 
     @Override

@@ -280,6 +280,17 @@ final class TransactionService {
                 result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 
+    /// Like [#read], but a local replica responds at once, and may lag.
+    void readLocalFirst(String gid, Consumer<Result<GlobalTransaction>> done) {
+        if (service.serving(lookup.groupOf(gid)) == null) {
+            read(gid, done);
+        } else if (lookup.findLocal(gid) instanceof GlobalTransaction found) {
+            done.accept(new Result.Applied<>(found));
+        } else {
+            done.accept(new TransactionReply.NotFound().toResult());
+        }
+    }
+
     /// Selects the transactions that may still roll back, from all raft groups.
     void findNeedingLocks(List<String> gids, Consumer<Result<Set<String>>> done) {
         service.readAll(
