@@ -138,6 +138,14 @@ public final class LeaseTable implements AppliedChanges.Sink {
         return service == null ? List.of() : service.byInstanceId().values();
     }
 
+    /// Like [#of], but only the instances whose ids follow `instanceId`.
+    public Collection<LeaseSlot> after(ServiceName name, String instanceId) {
+        ServiceLeases service = services.get(name);
+        return service == null
+                ? List.of()
+                : service.byInstanceId().tailMap(instanceId, false).values();
+    }
+
     /// Grows after each change of [#services].
     public long servicesVersion() {
         return servicesVersion.get();

@@ -16,6 +16,12 @@ public final class LeaseViewsCodec implements Codec<List<LeaseView>> {
 
     private static final int LEASE_BYTES = 48;
 
+    /// Returns an upper bound for the encoded size of one lease.
+    public static long maxBytes(LeaseView lease) {
+        return LEASE_BYTES
+                + 3L * (lease.key().instanceId().length() + lease.suspendReason().length());
+    }
+
     @Override
     public ByteBuffer encode(List<LeaseView> leases) {
         FieldWriter out = new FieldWriter(64 + LEASE_BYTES * leases.size());

@@ -1,5 +1,7 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.codec.Appended;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -19,11 +21,18 @@ import java.util.function.ToIntFunction;
 /// service's raft group, and serves them for the groups that this node leads.
 final class LeaseRpcService {
 
-    private static final RpcMethod<ServiceName, List<LeaseView>> LEASES =
+    /// Requests the leases of a service whose instance ids follow `after`.
+    @Encoded
+    record PageRequest(ServiceName name, @Appended String after) {}
+
+    /// A page ends with the lease that reaches this size, well below the limit of a response.
+    private static final int PAGE_BYTES = PeerRpc.MAX_BYTES / 4 * 3;
+
+    private static final RpcMethod<PageRequest, List<LeaseView>> LEASES =
             new RpcMethod<>(
                     RpcMethod.Numbers.REGISTRY_LEASES,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    FieldCodec.of(ServiceName.class),
+                    FieldCodec.of(PageRequest.class),
                     new LeaseViewsCodec());
 
     private static final RpcMethod<ServiceName, Boolean> RELEASE =
@@ -51,7 +60,7 @@ final class LeaseRpcService {
         this.leaseManager = leaseManager;
         this.rpc = rpc;
         this.leaderOf = leaderOf;
-        rpc.serve(LEASES, (_, name, done) -> done.accept(localLeases(name)));
+        rpc.serve(LEASES, (_, page, done) -> done.accept(localLeases(page, PAGE_BYTES)));
         rpc.serve(
                 RELEASE,
                 (_, name, done) -> {
@@ -65,14 +74,35 @@ final class LeaseRpcService {
     /// @param done receives the leases sorted by instance id; empty if the leader does not respond
     void fetchLeases(ServiceName name, Consumer<List<LeaseView>> done) {
         if (leaseManager.isLeader(name)) {
-            done.accept(localLeases(name));
+            done.accept(localLeases(new PageRequest(name, ""), Long.MAX_VALUE));
         } else {
-            rpc.call(
-                    leaderOf.applyAsInt(name),
-                    LEASES,
-                    name,
-                    response -> done.accept(response.orElse(List.of())));
+            fetchPages(new PageRequest(name, ""), new ArrayList<>(), done);
         }
+    }
+
+    private void fetchPages(PageRequest next, List<LeaseView> all, Consumer<List<LeaseView>> done) {
+        rpc.call(
+                leaderOf.applyAsInt(next.name()),
+                LEASES,
+                next,
+                page -> {
+                    // A node of 0.4.0 responds with all leases, whatever the page.
+                    List<LeaseView> added =
+                            page.stream()
+                                    .filter(
+                                            each ->
+                                                    each.key().instanceId().compareTo(next.after())
+                                                            > 0)
+                                    .toList();
+                    all.addAll(added);
+                    if (added.stream().mapToLong(LeaseViewsCodec::maxBytes).sum() < PAGE_BYTES) {
+                        done.accept(all);
+                    } else {
+                        String last = added.getLast().key().instanceId();
+                        fetchPages(new PageRequest(next.name(), last), all, done);
+                    }
+                },
+                _ -> done.accept(List.of()));
     }
 
     /// See [io.mainstay.registry.api.ServiceRegistry#releaseProtection].
@@ -91,13 +121,14 @@ final class LeaseRpcService {
     }
 
     /// Returns the leases of a service; empty if this node is not its leader.
-    private List<LeaseView> localLeases(ServiceName name) {
-        if (!leaseManager.isLeader(name)) {
+    private List<LeaseView> localLeases(PageRequest page, long maxBytes) {
+        if (!leaseManager.isLeader(page.name())) {
             return List.of();
         }
         long now = clock.nanoTime();
+        long bytes = 0;
         List<LeaseView> views = new ArrayList<>();
-        for (LeaseSlot slot : table.of(name)) {
+        for (LeaseSlot slot : table.after(page.name(), page.after())) {
             views.add(
                     new LeaseView(
                             slot.key(),
@@ -105,6 +136,10 @@ final class LeaseRpcService {
                             slot.remainingMs(now),
                             slot.suspendReason(),
                             slot.heartbeats()));
+            bytes += LeaseViewsCodec.maxBytes(views.getLast());
+            if (bytes >= maxBytes) {
+                break;
+            }
         }
         return views;
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /// Tests lease expiry in a cluster whose nodes forward heartbeats to each other. Uses virtual time,
 /// in milliseconds.
@@ -299,6 +300,21 @@ class LeaseClusterTest {
         cluster.run(1_000);
         assertThat(cluster.addressAt(1, client)).isEqualTo("node 2");
         assertThat(cluster.addressAt(2, client)).isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void leasesBeyondOneResponseAreShownAtEveryNode() {
+        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
+        ServiceName name = new ServiceName("default", SimulatedLeaseCluster.serviceIn(0, 0));
+        List<String> ids =
+                IntStream.range(1_000, 3_000).mapToObj(i -> i + "x".repeat(1_000)).toList();
+        ids.forEach(id -> cluster.add(name.service(), id, SHORT, 1));
+        for (int node = 1; node <= 3; node++) {
+            List<LeaseView> shown = new ArrayList<>();
+            cluster.leaseRpc(node).fetchLeases(name, shown::addAll);
+            cluster.run(500);
+            assertThat(shown.stream().map(each -> each.key().instanceId()).toList()).isEqualTo(ids);
+        }
     }
 
     @Test
