@@ -8,6 +8,7 @@ import { live, useLive } from "./live";
 import { NamespaceSwitcher, useSelectedNamespace } from "./namespace-switcher";
 import { PAGES, SECTIONS, type ConsolePage, visiblePages } from "./pages";
 import { SignIn } from "./signin";
+import { onSignInElsewhere } from "./single-sign-on";
 import { plainText } from "./text";
 import { useTheme, type Theme } from "./theme";
 
@@ -61,6 +62,7 @@ function PageBoundary({ page, names }: { page: ConsolePage; names: string[] }) {
 function SignInAgain() {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current!.showModal(), []);
+  useEffect(() => onSignInElsewhere(() => void live.resume()), []);
   return (
     <dialog ref={dialog} class="panel dialog stack" closedby="none" aria-label={t("Sign in")}>
       <p>{t("Your session has ended. Sign in again to continue with your unsaved input.")}</p>

@@ -3,10 +3,11 @@ import { link } from "./hash-router";
 import { api, type Binding, type Page, hasChanged } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { count, pluralize } from "./format";
+import { pluralize } from "./format";
 import { t, tx } from "./i18n";
 import { live } from "./live";
 import { NameField } from "./name-field";
+import { Pager } from "./paging";
 import { plainText, Text, ExpandableText } from "./text";
 import { parseTypedLines } from "./typed-values";
 
@@ -16,6 +17,7 @@ interface Props {
   /** The text to show if there are no bindings. */
   none: string;
   bindings: Page<Binding>;
+  goToPage: (page: number) => void;
   /** The end of each binding to display. The page's resource is the other end. */
   other: "source" | "destination";
   onResult: (what: string) => void;
@@ -24,7 +26,7 @@ interface Props {
 }
 
 /** Lists the bindings from an exchange, or to a queue or exchange. */
-export function Bindings({ vhost, title, none, bindings, other, onResult, bind }: Props) {
+export function Bindings({ vhost, title, none, bindings, goToPage, other, onResult, bind }: Props) {
   const [creating, setCreating] = useState(false);
   const [removing, setRemoving] = useState<Binding | null>(null);
   const canWrite = live.canWrite;
@@ -86,11 +88,7 @@ export function Bindings({ vhost, title, none, bindings, other, onResult, bind }
           </table>
         </div>
       )}
-      {bindings.found > bindings.items.length && (
-        <p class="faint">
-          {t("Showing the first {count} of {total}.", { count: count(bindings.items.length), total: count(bindings.found) })}
-        </p>
-      )}
+      <Pager page={bindings} goToPage={goToPage} />
       {creating && bind !== undefined && <BindDialog vhost={vhost} of={bind} onResult={onResult} close={() => setCreating(false)} />}
       {removing !== null && (
         <Dialog

@@ -99,7 +99,7 @@ export function Group({ name }: { name: string }) {
         group !== null && (
           <>
             <div class="plots">
-              <Plot title={t("Lag")} hint={t("Records that the group has not read yet")} history={lagSamples} value={(s) => s.figure} format={count} minScale={10} />
+              <Plot title={t("Lag")} hint={t("Records after the group's offsets, including deleted ones")} history={lagSamples} value={(s) => s.figure} format={count} minScale={10} />
               <Plot title={t("Consumed")} hint={t("Rate at which the committed offsets advance")} history={offsetSamples} value={(s) => s.perS} format={perSecond} minScale={1} />
             </div>
             <Offsets group={group} />
@@ -189,7 +189,7 @@ interface ResetOffsetsProps {
 
 /** Resets a group's offsets after a preview of the changes. */
 function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
-  const [plan, setPlan] = useState<{ topic: string; to: string; reset: Reset } | null>(null);
+  const [plan, setPlan] = useState<{ topic: string; reset: Reset } | null>(null);
   const planned = useRef(false);
   const topics = [...new Set(group.positions.map((each) => each.topic))];
   if (plan !== null) {
@@ -201,7 +201,7 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
         danger
         close={close}
         run={async () => {
-          const { partitions } = await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
+          const { partitions } = await topicApi.resetGroup(group.name, plan.topic, { offsets: plan.reset.partitions.map(({ partition, to }) => ({ partition, offset: to })) }, false);
           if (partitions.every((each) => each.from === each.to)) {
             throw unchanged();
           }
@@ -233,10 +233,10 @@ function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
       }}
       run={async (fields) => {
         const topic = textOf(fields, "topic");
-        const to = asInstant(textOf(fields, "to").trim());
-        const reset = await topicApi.resetGroup(group.name, topic, to, true);
+        const to = asInstant(textOf(fields, "to").trim().replace(/^\d{1,3}(,\d{3})+$/, (grouped) => grouped.replaceAll(",", "")));
+        const reset = await topicApi.resetGroup(group.name, topic, { to }, true);
         planned.current = true;
-        setPlan({ topic, to, reset });
+        setPlan({ topic, reset });
       }}
     >
       <Choice label={t("Topic")} name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plainText(each)]))} />

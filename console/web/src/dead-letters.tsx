@@ -23,6 +23,7 @@ export function DeadLetterWarning({ queue: { deadLetterProblem, settings } }: { 
     <p class="banner warn" role="status">
       {deadLetterProblem === "NO_EXCHANGE" && tx("The dead letter exchange {exchange} does not exist, so dead letters reach no queue. Create it, and bind a queue to it.", { exchange })}
       {deadLetterProblem === "NO_BINDING" && tx("The dead letter exchange {exchange} has no binding, so dead letters reach no queue. Bind a queue to it.", { exchange })}
+      {deadLetterProblem === "NO_ROUTE" && tx("The routing key {key} matches no binding of the dead letter exchange {exchange}, so dead letters reach no queue.", { key: <Text value={settings?.deadLetterRoutingKey ?? ""} />, exchange })}
       {deadLetterProblem === "NO_QUEUE" && tx("Dead letters are routed to the queue {queue}, which does not exist. Create it.", { queue: <Text value={settings?.deadLetterRoutingKey ?? ""} /> })}
     </p>
   );

@@ -29,16 +29,19 @@ interface Props {
   wide?: boolean;
   /** Disables the submit button while something is missing. */
   disabled?: boolean;
+  /** Whether closing the dialog stops its action. Any other stays open until the outcome is known. */
+  isCancellable?: boolean;
   /** Replaces the `DialogScope` of the page. */
   scope?: string;
   children: ComponentChildren;
+  onInput?: (fields: FormData) => void;
   /** Performs the action. If it throws, the dialog shows the error and stays open. It also stays open after `false`. */
   run: (fields: FormData) => Promise<void | boolean>;
   close: () => void;
 }
 
 /** A modal form or confirmation. Once it has input, only Cancel discards that: Escape and Back do not. */
-export function Dialog({ title, action, danger = false, wide = false, disabled = false, scope: ownScope, children, run, close }: Props) {
+export function Dialog({ title, action, danger = false, wide = false, disabled = false, isCancellable = false, scope: ownScope, children, onInput: onFieldsChanged, run, close }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
@@ -46,7 +49,8 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
   const pageScope = useContext(DialogScope);
   const scope = ownScope ?? pageScope;
   const warn = () => setProblem(t("This form has unsaved input. Cancel discards it."));
-  const onInput = () => {
+  const onInput = (event: { currentTarget: HTMLFormElement }) => {
+    onFieldsChanged?.(new FormData(event.currentTarget));
     holdDraft(warn);
     setDirty(true);
   };
@@ -78,7 +82,7 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
     }
   };
   return (
-    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" closedby={isDirty ? "none" : undefined} onKeyDown={onKeyDown} onClose={close}>
+    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" closedby={isDirty || (busy && !isCancellable) ? "none" : undefined} onKeyDown={onKeyDown} onClose={close}>
       <form onSubmit={submit} onInput={onInput}>
         <h2 id="dialog-title">{title}</h2>
         {scope !== "" && <p class="faint scope">{scope}</p>}
@@ -89,7 +93,7 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
           </p>
         )}
         <div class="buttons">
-          <button type="button" onClick={close}>
+          <button type="button" disabled={busy && !isCancellable} onClick={close}>
             {t("Cancel")}
           </button>
           {/* A double click must not confirm the review that its first click opened. */}

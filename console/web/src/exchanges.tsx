@@ -152,8 +152,10 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
   useScrollToTop();
   useLive();
   const { value: exchange, notFound, problem } = usePolled(`exchange ${vhost}/${name}`, () => api.exchange(vhost, name), 0, POLL_INTERVAL_MS);
-  const { value: from } = usePolled(`from ${vhost}/${name}`, () => api.bindingsFrom(vhost, name, FIRST_PAGE), 0, POLL_INTERVAL_MS);
-  const { value: to } = usePolled(`to ${vhost}/${name}`, () => api.bindingsTo(vhost, name, true, FIRST_PAGE), 0, POLL_INTERVAL_MS);
+  const outgoing = useListControls("", "from-");
+  const incoming = useListControls("", "to-");
+  const { value: from } = usePolled(`from ${vhost}/${name} ${outgoing.part.page}`, () => api.bindingsFrom(vhost, name, outgoing.part), 0, POLL_INTERVAL_MS);
+  const { value: to } = usePolled(`to ${vhost}/${name} ${incoming.part.page}`, () => api.bindingsTo(vhost, name, true, incoming.part), 0, POLL_INTERVAL_MS);
   const [openDialog, setOpenDialog] = useState<"" | "publish" | "delete">("");
   const [statusText, setStatusText] = useState("");
   const close = () => setOpenDialog("");
@@ -201,13 +203,14 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
               title={t("Outgoing bindings")}
               none={t("No bindings. Messages published to this exchange are dropped or returned.")}
               bindings={from}
+              goToPage={outgoing.goToPage}
               other="destination"
               onResult={setStatusText}
               bind={{ source: name }}
             />
           )}
           {to !== null && to.items.length > 0 && (
-            <Bindings vhost={vhost} title={t("Incoming bindings")} none="" bindings={to} other="source" onResult={setStatusText} />
+            <Bindings vhost={vhost} title={t("Incoming bindings")} none="" bindings={to} goToPage={incoming.goToPage} other="source" onResult={setStatusText} />
           )}
           {exchange !== null && Object.keys(exchange.arguments).length > 0 && (
             <section aria-label={t("Arguments")}>

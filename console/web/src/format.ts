@@ -105,7 +105,9 @@ export function elapsed(ms: number): string {
  * No offset has as many digits as a time since 2001.
  */
 export function asInstant(text: string): string {
-  const local = /^\d{4}-\d\d-\d\d([ T][\d:.]+)?$/.exec(text);
-  const time = /^\d{13}$/.test(text) ? Number(text) : local === null ? NaN : Date.parse(local[1] === undefined ? text + "T00:00" : text.replace(" ", "T"));
+  const [, day, rest = "00:00"] = /^(\d{4}-\d\d-\d\d)(?:[ T]([\d:.]+(?:Z|[+-][\d:]+)?))?$/.exec(text) ?? [];
+  // A browser rolls 30 February over to March.
+  const isDay = day !== undefined && new Date(day).toJSON()?.startsWith(day);
+  const time = /^\d{13}$/.test(text) ? Number(text) : isDay ? Date.parse(`${day}T${rest}`) : NaN;
   return Number.isNaN(time) ? text : new Date(time).toISOString();
 }

@@ -106,7 +106,7 @@ export function textOf(fields: FormData, name: string): string {
 
 /** Splits a list at commas, also at those of a Chinese keyboard. */
 export function splitCommas(text: string): string[] {
-  return text.split(/[,，、]/).map((each) => each.trim()).filter((each) => each !== "");
+  return text.split(/[,，、；]/).map((each) => each.trim()).filter((each) => each !== "");
 }
 
 /** A password that nobody can recover is typed twice. Read it with `newPasswordOf`. */

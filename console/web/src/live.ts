@@ -89,6 +89,11 @@ export class Live {
 
   async signIn(user: string, password: string) {
     this.session = await api.signIn(user, password);
+    await this.resume();
+  }
+
+  /** Continues after the user has signed in. */
+  async resume() {
     this.connection = "connecting";
     await this.poll();
   }
@@ -111,7 +116,7 @@ export class Live {
     const namespace = candidates.find((each) => each !== "" && (bound.length === 0 || bound.includes(each))) ?? this.home;
     this.selectedBy = user;
     selectNamespace(namespace === home ? "" : namespace);
-    setLinkedNamespace(namespace === "default" && this.home === "default" ? "" : namespace);
+    setLinkedNamespace(namespace);
     this.choose(namespace);
   }
 
@@ -139,11 +144,7 @@ export class Live {
 
   /** The virtual host to show if the URL names none. A team's has the name of its namespace. */
   get defaultVhost(): string {
-    if (this.namespace !== this.home) {
-      return this.namespace === "default" ? "/" : this.namespace;
-    }
-    const session = this.session;
-    return session !== null && session.namespaces.length > 0 && session.home !== "default" ? session.home : "/";
+    return this.namespace === "default" ? "/" : this.namespace;
   }
 
   get isAdmin(): boolean {

@@ -11,7 +11,7 @@ import { onRowKeyDown } from "./search";
 import { FieldTable, Text } from "./text";
 
 const SHOWN_BYTES = 16 << 10;
-const ENVELOPE_FIELDS = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated", "sequence", "decoded"]);
+const ENVELOPE_FIELDS = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated", "id", "decoded"]);
 
 interface PeekResult {
   atMs: number;
@@ -123,7 +123,7 @@ export function Messages({ queue, epoch, move }: { queue: Queue; epoch: number; 
             </thead>
             <tbody>
               {result.items.map((each, at) => (
-                <Message key={each.sequence} queue={queue} move={move} message={each} open={open.has(at)} toggle={() => toggle(at)} />
+                <Message key={each.id} queue={queue} move={move} message={each} open={open.has(at)} toggle={() => toggle(at)} />
               ))}
             </tbody>
           </table>
@@ -191,7 +191,7 @@ function MessageDetails({ queue, move, message }: Pick<MessageProps, "queue" | "
   const headers = message.headers ?? {};
   return (
     <div class="whole">
-      <WholePayload title={t("Payload")} start={message} load={() => api.wholeMessage(queue.vhost, queue.name, message.sequence)}>
+      <WholePayload title={t("Payload")} start={message} load={() => api.wholeMessage(queue.vhost, queue.name, message.id)}>
         {({ decoded }) => decoded !== undefined && <FieldTable fields={decoded} typed />}
       </WholePayload>
       <div>

@@ -43,7 +43,7 @@ function MoveDialog({ queue, message, origins, onResult, close }: Props & { orig
     let moved = 0;
     let skipped = 0;
     for (let left = limit; left > 0 && !isClosed.current; left = Math.min(limit, ready - skipped) - moved) {
-      const part = await api.move(queue.vhost, queue.name, { ...(toOrigin ? { toOrigin } : { target }), limit: Math.min(BATCH_SIZE, left), sequence: message?.sequence });
+      const part = await api.move(queue.vhost, queue.name, { ...(toOrigin ? { toOrigin } : { target }), limit: Math.min(BATCH_SIZE, left), id: message?.id });
       ready = ready === Infinity ? part.ready : ready;
       moved += part.moved;
       skipped = part.skipped;
@@ -66,7 +66,7 @@ function MoveDialog({ queue, message, origins, onResult, close }: Props & { orig
   };
   const name = <Text value={queue.name} />;
   return (
-    <Dialog title={message ? t("Move one message") : t("Move messages")} action={t("Move")} close={close} run={run}>
+    <Dialog title={message ? t("Move one message") : t("Move messages")} action={t("Move")} isCancellable={progress !== ""} close={close} run={run}>
       <p>{message ? tx("Moves only message {position} of {name}.", { position: count(message.position), name }) : tx("Moves messages from the head of {name}, in order and unchanged.", { name })}</p>
       <Choice label={t("Destination")} name="destination" value={toOrigin ? "origin" : "queue"} choices={{ origin: t("the original queue of each dead letter"), queue: t("one queue") }} onChoice={(chosen) => setToOrigin(chosen === "origin")} />
       {toOrigin ? (

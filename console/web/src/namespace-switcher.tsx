@@ -10,7 +10,7 @@ import { plainText } from "./text";
 const POLL_INTERVAL_MS = 5_000;
 
 /**
- * Returns the namespace of all pages. It is kept in the URL unless it is the user's home, so that a
+ * Returns the namespace of all pages. It is kept in the URL, so that a
  * reload or a shared link shows the same data.
  */
 export function useSelectedNamespace(page: string): string {
@@ -18,7 +18,7 @@ export function useSelectedNamespace(page: string): string {
   live.followUrl();
   useEffect(() => {
     live.followUrl();
-    if (live.session === null || (requestedNamespace() || live.home) === live.namespace) {
+    if (live.session === null || requestedNamespace() === live.namespace) {
       return;
     }
     if (requestedNamespace() === "") {
@@ -46,8 +46,6 @@ export function NamespaceSwitcher({ page }: { page: string }) {
     return null;
   }
   const choose = (chosen: string) => {
-    // Names the current namespace in the history, for the Back button.
-    setViewParams({ namespace }, false);
     location.hash = linkWithParams({ namespace: chosen }, page);
   };
   return (

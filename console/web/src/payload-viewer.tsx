@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { errorMessage, InputError } from "./dialog";
 import { DownloadButton } from "./download-button";
 import { t } from "./i18n";
@@ -66,10 +66,12 @@ export function WholePayload<T extends Content>({ title, start, load, children }
 
 /** Shows a payload as formatted JSON, as it is, or as a hex dump. One that is longer than the viewer can still be downloaded. */
 export function PayloadViewer({ title, value, encoding, isWhole = true }: { title: string; value: string; encoding: string; isWhole?: boolean }) {
-  const json = encoding !== "base64" ? indented(value) : null;
+  const json = useMemo(() => (encoding !== "base64" ? indented(value) : null), [value, encoding]);
   const views = encoding === "base64" ? [HEX, "Base64"] : json === null ? [TEXT, HEX] : ["JSON", TEXT, HEX];
   const [chosen, setChosen] = useState("");
   const view = views.includes(chosen) ? chosen : views[0];
+  // The start of the value has more bytes than the dump shows.
+  const shown = useMemo(() => (view === "JSON" ? json! : view === HEX ? hexDump(bytesOf(value.slice(0, MAX_SHOWN_CHARACTERS), encoding)) : value), [value, encoding, view]);
   return (
     <div class="viewer">
       <header>
@@ -81,7 +83,7 @@ export function PayloadViewer({ title, value, encoding, isWhole = true }: { titl
         </div>
         {isWhole && <DownloadButton name="value.bin" load={async () => new Blob([bytesOf(value, encoding)])} />}
       </header>
-      <Payload value={view === "JSON" ? json! : view === HEX ? hexDump(bytesOf(value, encoding)) : value} max={MAX_SHOWN_CHARACTERS} />
+      <Payload value={shown} max={MAX_SHOWN_CHARACTERS} />
     </div>
   );
 }

@@ -137,11 +137,16 @@ interface FormProps {
   about?: string;
   /** Throws if the settings would not have their effect. */
   check?: (definition: Fields) => void;
+  /** Returns a warning if the settings would remove stored messages. */
+  loss?: (fields: FormData) => string;
+  /** Returns a remark on the effect of the saved policy. */
+  effect?: (name: string) => Promise<string>;
   onResult: (what: string) => void;
   close: () => void;
 }
 
-export function PolicyForm({ vhost, policy, about, check, onResult, close }: FormProps) {
+export function PolicyForm({ vhost, policy, about, check, loss, effect, onResult, close }: FormProps) {
+  const [warning, setWarning] = useState("");
   const isNew = policy.vhost === undefined;
   const run = async (fields: FormData) => {
     const name = isNew ? textOf(fields, "name") : policy.name!;
@@ -154,10 +159,11 @@ export function PolicyForm({ vhost, policy, about, check, onResult, close }: For
       definition,
       operator: policy.operator ?? fields.has("operator"),
     });
-    onResult(isNew ? t("The policy {name} is in effect.", { name: plainText(name) }) : t("The policy {name} was updated.", { name: plainText(name) }));
+    const saved = isNew ? t("The policy {name} was created.", { name: plainText(name) }) : t("The policy {name} was updated.", { name: plainText(name) });
+    onResult(`${saved} ${(await effect?.(name)) ?? ""}`.trim());
   };
   return (
-    <Dialog title={isNew ? t("New policy") : t("Edit policy")} action={isNew ? t("Create") : t("Save")} close={close} run={run}>
+    <Dialog title={isNew ? t("New policy") : t("Edit policy")} action={isNew ? t("Create") : t("Save")} danger={warning !== ""} onInput={(fields) => setWarning(loss?.(fields) ?? "")} close={close} run={run}>
       {about !== undefined && <p>{about}</p>}
       {isNew ? (
         <Field label={t("Name")} name="name" value={policy.name} required />
@@ -179,6 +185,8 @@ export function PolicyForm({ vhost, policy, about, check, onResult, close }: For
         <Field label={t("Priority")} name="priority" type="number" value={policy.priority ?? 0} />
       </div>
       <Settings of={policy.definition ?? {}} />
+      {warning !== "" && <p class="banner warn" role="status">{warning}</p>}
+      {loss === undefined && <small>{t("Limits also apply to the messages that are stored already.")}</small>}
       {isNew && <Check label={t("Operator policy: caps the values of other policies and arguments")} name="operator" />}
     </Dialog>
   );

@@ -1,5 +1,5 @@
 import { api } from "./api";
-import { Dialog } from "./dialog";
+import { Dialog, InputError } from "./dialog";
 import { textOf } from "./forms";
 import { pluralize } from "./format";
 import { t, tx } from "./i18n";
@@ -28,7 +28,10 @@ export function Publish({ vhost, exchange, routingKey, onResult, close }: Props)
       persistent: fields.has("persistent"),
       ...(contentType === "" ? {} : { contentType }),
     });
-    onResult(queues === 0 ? t("The message was not routed to any queue and was dropped.") : t("Published to {queues}.", { queues: pluralize(queues, "queue") }));
+    if (queues === 0) {
+      throw new InputError(t("The message was not routed to any queue and was dropped."));
+    }
+    onResult(t("Published to {queues}.", { queues: pluralize(queues, "queue") }));
   };
   return (
     <Dialog title={t("Publish a message")} action={t("Publish")} close={close} run={run}>

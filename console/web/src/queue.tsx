@@ -5,13 +5,14 @@ import { api, type Consumer, type Fields, type Policy, type Queue as QueueInfo, 
 import { Bindings } from "./bindings";
 import { Dialog, InputError } from "./dialog";
 import { ago, bytes, count, pluralize, span } from "./format";
+import { textOf } from "./forms";
 import { fromNode, t, tx } from "./i18n";
 import { MoveMessages } from "./move-messages";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { Messages } from "./messages";
 import { Tile } from "./page-parts";
-import { FIRST_PAGE, useScrollToTop } from "./paging";
+import { FIRST_PAGE, useListControls, useScrollToTop } from "./paging";
 import { PolicyForm } from "./policies";
 import { Publish } from "./publish";
 import { QueuePlots } from "./queue-plots";
@@ -118,6 +119,9 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           close={close}
           run={async () => {
             const { messages } = await api.purgeQueue(vhost, name);
+            if (messages === 0) {
+              throw new InputError(t("No messages are ready."));
+            }
             onMessagesChanged(t("{messages} purged.", { messages: pluralize(messages, "message") }));
           }}
         >
@@ -141,6 +145,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
             {tx("The queue {name} will be deleted with its bindings and {messages}.", { name: <Text value={name} />, messages: pluralize(queue.ready + queue.unacked, "message") })}
             {queue.consumers > 0 && <> {t("{consumers} will be cancelled.", { consumers: pluralize(queue.consumers, "consumer") })}</>}
           </p>
+          {!!queue.deadLetterSources?.length && <p class="banner warn">{tx("It may receive the dead letters of {queues}.", { queues: <Text value={queue.deadLetterSources.join(", ")} /> })}</p>}
         </Dialog>
       )}
       {openDialog === "move" && queue !== null && <MoveMessages queue={queue} message={movedMessage} onResult={onMessagesChanged} close={close} />}
@@ -256,9 +261,10 @@ function ConsumerRow({ consumer, stream }: { consumer: Consumer; stream: boolean
 }
 
 function BindingsOf({ queue, onResult }: { queue: QueueInfo; onResult: (what: string) => void }) {
+  const list = useListControls("", "bindings-");
   const { value } = usePolled(
-    `bindings to ${queue.vhost}/${queue.name}`,
-    () => api.bindingsTo(queue.vhost, queue.name, false, FIRST_PAGE),
+    `bindings to ${queue.vhost}/${queue.name} ${list.part.page}`,
+    () => api.bindingsTo(queue.vhost, queue.name, false, list.part),
     0,
     POLL_INTERVAL_MS,
   );
@@ -268,6 +274,7 @@ function BindingsOf({ queue, onResult }: { queue: QueueInfo; onResult: (what: st
       title={t("Bindings")}
       none={t("No bindings. Only the default exchange routes to this queue, by its name.")}
       bindings={value}
+      goToPage={list.goToPage}
       other="source"
       onResult={onResult}
       {...(queue.exclusive ? {} : { bind: { destination: queue.name, toExchange: false } })}
@@ -381,7 +388,26 @@ function Limits({ queue, onResult, close }: { queue: QueueInfo; onResult: (what:
     : present === undefined
       ? t("A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies.")
       : t("The policy {name} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.", { name: plainText(present.name) });
-  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} check={(definition) => rejectOverridden(queue, policy.definition ?? {}, definition)} onResult={onResult} close={close} />;
+  const effect = async (name: string) => {
+    const applied = await api.queue(queue.vhost, queue.name).catch(() => null);
+    return applied === null || [applied.policy, applied.operatorPolicy].includes(name)
+      ? ""
+      : t("It does not apply to this queue: the queue's type does not support one of its settings, or another policy takes precedence.");
+  };
+  const check = (definition: Fields) => rejectOverridden(queue, policy.definition ?? {}, definition);
+  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} check={check} loss={(fields) => lossOf(queue, fields)} effect={effect} onResult={onResult} close={close} />;
+}
+
+/** Describes the stored messages that the limits in the form would remove. */
+function lossOf({ type, ready, bytes: size, settings }: QueueInfo, fields: FormData): string {
+  const limit = (name: string) => (type === "stream" && name !== "max-length-bytes" ? Infinity : Number(textOf(fields, name) || Infinity));
+  const dropsOldest = !textOf(fields, "overflow").startsWith("reject");
+  if (dropsOldest && limit("max-length") < ready) {
+    return t("This limit removes {messages} at once. Without a dead letter exchange, they are lost.", { messages: pluralize(ready - limit("max-length"), "ready message") });
+  }
+  return ready > 0 && ((dropsOldest && limit("max-length-bytes") < size) || limit("message-ttl") < (settings?.messageTtlMs ?? Infinity))
+    ? t("This limit can remove up to {messages} at once. Without a dead letter exchange, they are lost.", { messages: pluralize(ready, "ready message") })
+    : "";
 }
 
 /** Fails if a declared argument would take precedence over a setting that the user has changed. */

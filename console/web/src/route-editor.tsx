@@ -1,10 +1,11 @@
 import { useState } from "preact/hooks";
 import { api } from "./api";
 import type { Route, RouteDetails, RoutePreview } from "./api/schema";
+import { unchanged } from "./api/errors";
 import { Dialog, namespaceScope } from "./dialog";
 import { Field, textOf } from "./forms";
 import { link } from "./hash-router";
-import { t, verbatim } from "./i18n";
+import { fromNode, t, verbatim } from "./i18n";
 import { LineDiff } from "./line-diff";
 import { formatClauses, formatPairs, parseClauses, parsePairs } from "./route-text";
 import { Text, plainText } from "./text";
@@ -32,6 +33,9 @@ export function RouteEditor({ route, close }: { route: RouteDetails | null; clos
       setReviewed({ ...(await api.previewRoute(id, body, route?.revision)), request });
       return false;
     }
+    if (JSON.stringify(reviewed.diff.before) === JSON.stringify(reviewed.diff.after)) {
+      throw unchanged();
+    }
     await api.putRoute(id, body, route?.revision);
     location.hash = link("routes", "route", id);
     return true;
@@ -54,7 +58,7 @@ export function RouteEditor({ route, close }: { route: RouteDetails | null; clos
             <p class="panel notice">{t("Review validates the route and shows what will change. Nothing takes effect until you save.")}</p>
           ) : (
             <>
-              {reviewed.problems.map((each) => <p key={each} class="banner bad"><Text value={each} /></p>)}
+              {reviewed.problems.map((each) => <p key={each} class="banner bad">{t("The route is invalid:")} <Text value={fromNode(each)} /></p>)}
               <LineDiff {...reviewed.diff} />
               {isValid && <p class="status ok">{t("The route is valid.")}</p>}
             </>

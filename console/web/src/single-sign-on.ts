@@ -1,6 +1,7 @@
 /** The authorization code flow with PKCE. The provider returns the browser to the console's own URL. */
 import { api } from "./api";
-import { errorMessage } from "./dialog";
+import { errorMessage, InputError } from "./dialog";
+import { hasDraft } from "./draft";
 import { t } from "./i18n";
 
 const STORAGE_KEY = "mainstay-single-sign-on";
@@ -10,17 +11,38 @@ interface PendingSignIn {
   state: string;
   verifier: string;
   hash: string;
+  /** Whether it signs in for another tab, which keeps a draft. */
+  isExtraTab: boolean;
 }
 
 let failure = "";
 
 const redirectUri = () => location.origin + location.pathname;
 
-/** Leaves the console for the provider. */
+/** Leaves the console for the provider. A page with a draft stays, and opens another tab. */
 export async function beginSingleSignOn() {
-  const { url, state, verifier } = await api.beginSingleSignOn(redirectUri());
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ state, verifier, hash: location.hash } satisfies PendingSignIn));
-  location.assign(url);
+  const tab = hasDraft() ? open() : window;
+  if (tab === null) {
+    throw new InputError(t("The browser has blocked the new tab for signing in."));
+  }
+  const isExtraTab = tab !== window;
+  try {
+    const { url, state, verifier } = await api.beginSingleSignOn(redirectUri());
+    tab.sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ state, verifier, hash: location.hash, isExtraTab } satisfies PendingSignIn));
+    tab.location.assign(url);
+  } catch (error) {
+    if (isExtraTab) {
+      tab.close();
+    }
+    throw error;
+  }
+}
+
+/** Calls `listener` when an extra tab has signed in, until the returned function is called. */
+export function onSignInElsewhere(listener: () => void): () => void {
+  const channel = new BroadcastChannel(STORAGE_KEY);
+  channel.addEventListener("message", listener);
+  return () => channel.close();
 }
 
 /** Redeems the code, if the provider has just returned the browser. */
@@ -41,6 +63,10 @@ export async function finishSingleSignOn() {
     await api.finishSingleSignOn(code, pending.verifier, redirectUri()).catch((error: unknown) => {
       failure = errorMessage(error);
     });
+    if (failure === "" && pending.isExtraTab) {
+      new BroadcastChannel(STORAGE_KEY).postMessage(null);
+      close();
+    }
   }
 }
 

@@ -26,8 +26,8 @@ export const topicApi = {
   group: (group: string) => call<GroupDetails>("GET", "messaging/groups/" + name(group)),
   removeGroup: (group: string) => call<unknown>("DELETE", "messaging/groups/" + name(group)),
   /** @param to earliest, latest, an offset or a time */
-  resetGroup: (group: string, topic: string, to: string, dryRun: boolean) =>
-    call<Reset>("PUT", `messaging/groups/${name(group)}/topics/${name(topic)}`, { to, dryRun }),
+  resetGroup: (group: string, topic: string, target: { to: string } | { offsets: { partition: number; offset: number }[] }, dryRun: boolean) =>
+    call<Reset>("PUT", `messaging/groups/${name(group)}/topics/${name(topic)}`, { ...target, dryRun }),
   /** @param topic empty for all ACLs */
   acls: (query: ListQuery, topic: string) => call<Page<schema.KafkaAcl>>("GET", `messaging/acls?${listQuery(query)}&topic=${name(topic)}`),
   changeAcls: (change: schema.KafkaAclChange) => call<unknown>("POST", "messaging/acls", change),

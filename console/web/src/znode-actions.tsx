@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, type Znode, type ZnodeData } from "./api";
+import { unchanged } from "./api/errors";
 import { Dialog } from "./dialog";
 import { pluralize } from "./format";
 import { Choice, Field } from "./forms";
@@ -65,7 +66,11 @@ function base64Of({ text = "", base64 }: Znode): string | undefined {
 function EditZnode({ znode, close }: DialogProps) {
   const base64 = base64Of(znode);
   const save = async (fields: FormData) => {
-    await api.setZnode(znode, dataOf(fields));
+    const data = dataOf(fields);
+    if (JSON.stringify(data) === JSON.stringify(base64 === undefined ? { text: znode.text } : { base64 })) {
+      throw unchanged();
+    }
+    await api.setZnode(znode, data);
   };
   return (
     <Dialog title={t("Edit {path}", { path: plainText(znode.path) })} action={t("Save")} run={save} close={close}>

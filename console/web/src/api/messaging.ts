@@ -59,8 +59,8 @@ export const messagingApi = {
       `messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&count=${count}&bodyBytes=${bodyBytes}&find=${name(find)}`,
     ),
   /** Returns nothing if the message is no longer ready. */
-  wholeMessage: async (vhost: string, queue: string, sequence: number) =>
-    (await readWhole<{ items: QueuedMessage[] }>(`messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&sequence=${sequence}&bodyBytes=${MAX_BODY_BYTES}`)).items[0],
+  wholeMessage: async (vhost: string, queue: string, id: string) =>
+    (await readWhole<{ items: QueuedMessage[] }>(`messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&id=${id}&bodyBytes=${MAX_BODY_BYTES}`)).items[0],
   move: (vhost: string, queue: string, body: schema.Move) => call<MoveResult>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, body),
   publish: (vhost: string, message: NewMessage) => call<schema.Published>("POST", vhostPath(vhost, "publish"), message),
   exchanges: (vhost: string, query: ListQuery) => call<Page<Exchange>>("GET", vhostPath(vhost, "exchanges") + "&" + listQuery(query)),

@@ -195,9 +195,9 @@ export type QueuedMessage = MessageProperties & {
    */
   position?: number;
   /**
-   * Identifies the message in its queue.
+   * Identifies the message while it is in this queue.
    */
-  sequence: number;
+  id: string;
   /**
    * The entries of a JMS map message, or those of a stream message by index. Absent if the body is truncated or exceeds 16 KiB.
    */
@@ -425,9 +425,9 @@ export interface Move {
    */
   toOrigin?: boolean;
   /**
-   * Moves only the peeked message with this `sequence`.
+   * Moves only the peeked message with this `id`.
    */
-  sequence?: number;
+  id?: string;
   /**
    * Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more.
    *
@@ -3056,9 +3056,13 @@ export interface Queue {
   };
   settings?: QueueSettings;
   /**
-   * Present if dead letters reach no queue: the exchange is missing, it has no binding, or the routing key for the default exchange names no queue.
+   * Present if dead letters reach no queue: the exchange is missing, it has no binding, their routing key matches no binding, or the routing key for the default exchange names no queue.
    */
-  deadLetterProblem?: "NO_EXCHANGE" | "NO_BINDING" | "NO_QUEUE";
+  deadLetterProblem?: "NO_EXCHANGE" | "NO_BINDING" | "NO_ROUTE" | "NO_QUEUE";
+  /**
+   * Up to 20 queues whose dead letters may be routed directly to this one. Not in lists.
+   */
+  deadLetterSources?: string[];
 }
 /**
  * The effective settings of a queue. Those that are not set are omitted.

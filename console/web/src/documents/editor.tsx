@@ -5,12 +5,14 @@ import { Dialog, errorMessage, InputError } from "../dialog";
 import { Field, textOf, splitCommas } from "../forms";
 import { link } from "../hash-router";
 import { t, verbatim, fromNode } from "../i18n";
+import { usePolled } from "../polling";
 import { Text, plainText } from "../text";
 import { DiffView } from "./diff";
 import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
 import { syntaxOf, useHighlighted } from "./highlight";
 
 const TYPES = ["yaml", "properties", "json", "xml", "text"];
+const METADATA = [["type", t("Type")], ["description", t("Description")], ["application", t("Application")], ["tags", t("Tags")]] as const;
 
 interface Props {
   /** The version to start from, with its content; null for a new document. */
@@ -44,7 +46,7 @@ function draftOf(fields: FormData, content: string, base: DocumentVersion | null
     draft.labels = textOf(fields, "labels") === formatLabels(labels) ? labels : parseLabels(textOf(fields, "labels"));
     return draft;
   }
-  for (const field of ["type", "description", "application", "tags"] as const) {
+  for (const [field] of METADATA) {
     if (textOf(fields, field) !== (base?.[field] ?? "").replace(/[\r\n]/g, "")) {
       draft[field] = textOf(fields, field).trim();
     }
@@ -116,7 +118,7 @@ export function DocumentEditor({ base, isGray, seenRevision = 0, close }: Props)
             <>
               {hasConflict ? (
                 <>
-                  <Conflict current={reviewed} />
+                  <Conflict base={base!} current={reviewed} />
                   <label class="check"><input type="checkbox" name="replace" checked={acceptsConflict} onChange={() => setAcceptsConflict(!acceptsConflict)} /> {t("Replace that change")}</label>
                 </>
               ) : (
@@ -139,11 +141,13 @@ export function DocumentEditor({ base, isGray, seenRevision = 0, close }: Props)
   );
 }
 
-function Conflict({ current: { revision, gray } }: { current: DocumentPreview }) {
+function Conflict({ base, current: { revision, gray } }: { base: DocumentVersion; current: DocumentPreview }) {
+  const { value: theirs } = usePolled("revision " + revision, async () => (revision === 0 ? null : documentApi.version({ ...base, revision })), 0);
   return (
     <div class="banner warn">
       <p>{revision === 0 ? t("This version was ended or deleted while you edited it. Publishing creates it again.") : t("The document was changed while you edited it. Publishing replaces that change, as the diff shows.")}</p>
       {gray !== undefined && <p><Text value={t("It now has the addresses {addresses} and the labels {labels}.", { addresses: gray.addresses.join(", ") || t("none"), labels: formatLabels(gray.labels) || t("none") })} /></p>}
+      {theirs !== null && METADATA.map(([field, label]) => theirs[field] !== base[field] && <p key={field}><Text value={t("{field} is now: {value}", { field: label, value: theirs[field] || t("none") })} /></p>)}
     </div>
   );
 }

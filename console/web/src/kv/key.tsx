@@ -80,7 +80,7 @@ export function NewKey({ store, close }: { store: KvStore; close: () => void }) 
   };
   return (
     <Dialog title={t("New key")} action={t("Create")} wide close={close} run={create}>
-      <Field label={t("Key")} name="key" required />
+      <Field label={t("Key")} name="key" required note={t("UTF-8 text, in which \\xNN stands for one byte.")} />
       <Field label={t("Value")} name="value" rows={EDITOR_ROWS} />
     </Dialog>
   );

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { redisApi } from "../api/redis";
 import type { RedisEdit, RedisElement, RedisKey } from "../api/schema";
+import { unchanged } from "../api/errors";
 import { Dialog } from "../dialog";
 import { Choice, Field, textOf } from "../forms";
 import { linkWithParams } from "../hash-router";
@@ -71,7 +72,13 @@ export function NewKeyDialog({ database, close }: { database: number; close: () 
 
 export function EditDialog({ database, name, action, close }: { database: number; name: string; action: KeyAction; close: () => void }) {
   const { type, ttlMs, expiresAtMs } = action.of;
-  const save = (expected: Partial<RedisEdit>) => (fields: FormData) => redisApi.edit(database, name, { operation: action.operation, type, ...expected, ...newFields(fields) });
+  const save = (expected: Partial<RedisEdit>) => async (fields: FormData) => {
+    const edit = newFields(fields);
+    if (action.operation === "replace" && edit.value === withLineFeeds(action.element.value) && (edit.label ?? action.element.label) === action.element.label) {
+      throw unchanged();
+    }
+    await redisApi.edit(database, name, { operation: action.operation, type, ...expected, ...edit });
+  };
   switch (action.operation) {
     case "add":
       return (

@@ -55,7 +55,7 @@ function Database({ number, search }: { number: number; search: string }) {
           <Facts tiles values={{ [t("Keys")]: count(database.keys), [t("With a TTL")]: count(database.expires), [t("Memory")]: bytes(database.bytes), [t("Eviction")]: database.eviction, [t("All databases")]: bytes(status.usedBytes), [t("Memory limit")]: bytes(status.maxBytes) }} />
           <CommandLine key={number} database={number} onReply={refresh} />
           <div class="title toolbar">
-            <p>{tx("Search for part of a name, or with a pattern such as {code}", { code: <code>stock:*</code> })}</p>
+            <p>{tx("Search for part of a name, or with a pattern such as {code}. Case matters.", { code: <code>stock:*</code> })}</p>
             <Search label={t("Find keys")} value={search} onInput={(text) => setViewParams({ search: text }, false)} />
             <button type="button" onClick={refresh}>{t("Refresh")}</button>
             {live.canWrite && <button type="button" onClick={() => setOpenDialog("new")}>{t("New key…")}</button>}

@@ -38,6 +38,12 @@ class ConsoleActionsTest extends ConsoleFixture {
         browser.click("Delete");
         browser.awaitText("No topics.");
         assertThat(get("messaging/topics/same").get("partitions")).hasSize(1);
+
+        browser.navigate("about:blank");
+        open("topics");
+        browser.awaitText("tbody", "same");
+        assertThat((String) browser.script("return document.querySelector('tbody .row').href"))
+                .endsWith("namespace=default");
     }
 
     @Test
@@ -111,6 +117,52 @@ class ConsoleActionsTest extends ConsoleFixture {
         open("exchanges/%2F/dlx");
         browser.click("Delete…");
         browser.awaitText("dialog .banner", "lossy");
+    }
+
+    @Test
+    void deadLetterKeyWithoutARouteIsFlagged() throws Exception {
+        channel.exchangeDeclare("keyed", "direct", true);
+        channel.queueDeclare("keyed.dead", true, false, false, null);
+        channel.queueBind("keyed.dead", "keyed", "right");
+        channel.queueDeclare(
+                "typo",
+                true,
+                false,
+                false,
+                Map.of("x-dead-letter-exchange", "keyed", "x-dead-letter-routing-key", "wrong"));
+        open("queues/%2F/typo");
+        browser.awaitText(".banner", "wrong matches no binding");
+        channel.queueBind("keyed.dead", "keyed", "wrong");
+        browser.awaitNoText("main", "matches no binding");
+
+        open("queues/%2F/keyed.dead");
+        browser.awaitText("h1", "keyed.dead");
+        browser.click("Delete…");
+        browser.awaitText("dialog .banner", "typo");
+    }
+
+    @Test
+    void limitsNameWhatTheyRemoveAndWhenTheyDoNotApply() throws Exception {
+        channel.queueDeclare("limited", true, false, false, null);
+        for (int i = 0; i < 5; i++) {
+            publish("", "limited", Map.of(), "m" + i);
+        }
+        open("queues/%2F/limited");
+        browser.awaitText(".tiles > div", "Ready\n5");
+        browser.click("Edit limits…");
+        browser.fill("max-length", "2");
+        browser.awaitText("dialog .banner", "removes 3 ready messages");
+        submit("Create");
+        browser.awaitText(".tiles > div", "Ready\n2");
+        browser.awaitNoText("main", "does not apply");
+
+        channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+        open("queues/%2F/log");
+        browser.awaitText("h1", "log");
+        browser.click("Edit limits…");
+        browser.fill("max-length", "2");
+        submit("Create");
+        browser.awaitText("main", "does not apply to this queue");
     }
 
     @Test
@@ -213,7 +265,7 @@ class ConsoleActionsTest extends ConsoleFixture {
         assertThat(
                         browser.script(
                                 "return [location.hash, document.querySelector('dialog[open] [name=uri]').value].join()"))
-                .isEqualTo("#/routes,lb://draft");
+                .isEqualTo("#/routes?namespace=default,lb://draft");
 
         browser.click("Cancel");
         browser.awaitNoText("dialog", "Cancel");
@@ -231,6 +283,59 @@ class ConsoleActionsTest extends ConsoleFixture {
         browser.click("Publish");
         browser.awaitText("dialog [role=alert]", "outcome is unknown");
         assertThat(channel.messageCount("lost")).isEqualTo(1);
+    }
+
+    @Test
+    void pendingWriteCannotBeCancelled() throws Exception {
+        channel.queueDeclare("slow", true, false, false, null);
+        publish("", "slow", Map.of(), "m");
+        open("queues/%2F/slow");
+        browser.click("Purge…");
+        browser.script(
+                "const send = fetch; const held = new Promise((go) => window.release = go); window.fetch = async (url, options) => { if (options.method === 'POST') await held; return send(url, options) }");
+        browser.click("Purge");
+        browser.awaitText("dialog[closedby=none] button:disabled", "Cancel");
+        browser.script("release()");
+        browser.awaitText("1 message purged.");
+    }
+
+    @Test
+    void writesWithoutEffectKeepTheirDialog() throws Exception {
+        call("PUT", "gateway/routes/same", "{'uri':'lb://same'}");
+        open("routes/route/same");
+        browser.click("Edit…");
+        browser.click("Review");
+        browser.click("Save");
+        browser.awaitText("dialog [role=alert]", "Nothing was changed");
+        browser.click("Cancel");
+
+        open("coordination/znodes/%2F");
+        browser.click("New child…");
+        browser.fill("name", "same");
+        browser.fill("data", "d");
+        submit("Create");
+        browser.awaitText("main", "/same");
+        browser.click("Edit data…");
+        browser.click("Save");
+        browser.awaitText("dialog [role=alert]", "Nothing was changed");
+        browser.click("Cancel");
+
+        open("exchanges/%2F/amq.headers");
+        browser.click("Publish…");
+        browser.click("Publish");
+        browser.awaitText("dialog [role=alert]", "not routed");
+    }
+
+    @Test
+    void bindingsHavePages() throws Exception {
+        channel.queueDeclare("many", true, false, false, null);
+        for (int i = 100; i <= 200; i++) {
+            channel.queueBind("many", "amq.direct", "key" + i);
+        }
+        open("queues/%2F/many?bindings-page=2");
+        browser.click("Next");
+        browser.awaitText(".pager", "101 to 101 of 101");
+        channel.queueDelete("many");
     }
 
     @Test

@@ -110,6 +110,42 @@ class ConsoleTeamTest {
     }
 
     @Test
+    void roleAndPermissionEditorsDetectConflicts() throws Exception {
+        createRoot();
+        putAsRoot("users/ann", "{'password':'" + PASSWORD + "','role':'CLIENT'}");
+        String permission = "{'configure':'','write':'','read':'%s'}";
+        putAsRoot("messaging/permissions/ann", permission.formatted("first"));
+        open("admin/users/ann");
+        signIn("root");
+
+        browser.clickByLabel("Edit permissions in /");
+        browser.fill("write", ".*");
+        putAsRoot("messaging/permissions/ann", permission.formatted("theirs"));
+        browser.click("Save");
+        browser.awaitText("dialog [role=alert]", "meanwhile");
+        browser.click("Cancel");
+        browser.awaitText("tbody", "theirs");
+
+        browser.click("Change role…");
+        browser.fill("namespaces", "default");
+        putAsRoot("users/ann", "{'role':'VIEWER'}");
+        browser.click("Change");
+        browser.awaitText("dialog [role=alert]", "meanwhile");
+    }
+
+    @Test
+    void unrestrictedUserStartsInTheVirtualHostOfItsHome() throws Exception {
+        createRoot();
+        putAsRoot("namespaces/shop", "{}");
+        putAsRoot("messaging/vhosts/shop", "{}");
+        putAsRoot("messaging/queues/carts?vhost=shop", "{}");
+        putAsRoot("users/ann", "{'password':'" + PASSWORD + "','role':'ADMIN','home':'shop'}");
+        open("queues");
+        signIn("ann");
+        browser.awaitText("tbody", "carts");
+    }
+
+    @Test
     void viewerSeesItsTeamAndOnlyWhatItMayOpen() throws Exception {
         createRoot();
         putAsRoot(

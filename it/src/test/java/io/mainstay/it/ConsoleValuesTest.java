@@ -149,9 +149,16 @@ class ConsoleValuesTest extends ConsoleFixture {
             MapMessage message = session.createMapMessage();
             message.setLong("account", 1876543210987654321L);
             session.createProducer(session.createQueue("maps")).send(message);
+            message.setString("note", "n".repeat(20_000));
+            session.createProducer(session.createQueue("large-maps")).send(message);
         }
         open("queues/%2F/maps");
         peekAndOpen("account");
+        browser.awaitText(".messages .fields td", "1876543210987654321");
+
+        open("queues/%2F/large-maps");
+        peekAndOpen("");
+        browser.click("Load whole value");
         browser.awaitText(".messages .fields td", "1876543210987654321");
     }
 
@@ -162,6 +169,8 @@ class ConsoleValuesTest extends ConsoleFixture {
         browser.fill("key", "/lead/slash");
         browser.click("Create");
         browser.awaitText("dialog [role=alert]", "slash");
+        String url = node.httpUrl() + "/api/v1/kv/keys/%2Flead?store=consul";
+        assertThat(TestHttp.call("PUT", url, "{\"value\":\"v\"}").body()).contains("slash");
         assertThat(get("kv/keys?store=consul").get("items")).isEmpty();
     }
 
@@ -185,7 +194,7 @@ class ConsoleValuesTest extends ConsoleFixture {
     }
 
     @Test
-    void copyKeepsItsPartitionAndResetAcceptsShownTimes() throws Exception {
+    void copyKeepsItsPartitionAndResetAppliesItsPreview() throws Exception {
         call("PUT", "messaging/topics/copies", "{'partitions':6}");
         call(
                 "POST",
@@ -210,12 +219,26 @@ class ConsoleValuesTest extends ConsoleFixture {
                                         .status()
                                 == 200);
         open("topics/groups/readers");
-        for (String time : List.of("2020-01-05 06:00:00", "1578204000000")) {
+        for (String time :
+                List.of("2020-01-05 06:00:00", "2020-01-05 06:00:00+08:00", "1578204000000")) {
             browser.click("Reset offsets…");
             browser.fill("to", time);
             browser.click("Preview");
             browser.awaitText("dialog li", "partition 4: from 2 to 0");
             browser.click("Cancel");
         }
+
+        browser.click("Reset offsets…");
+        browser.fill("to", "2020-02-30 06:00:00");
+        browser.click("Preview");
+        browser.awaitText("dialog [role=alert]", "invalid value");
+        String record = "{'records':[{'payload':'p','partition':4}]}";
+        call("POST", "messaging/topics/copies/records", record);
+        browser.fill("to", "latest");
+        browser.click("Preview");
+        browser.awaitText("dialog li", "partition 4: from 2 to 3");
+        call("POST", "messaging/topics/copies/records", record);
+        submit("Reset");
+        assertThat(get("messaging/groups/readers").at("/positions/4/lag").intValue()).isOne();
     }
 }

@@ -176,6 +176,31 @@ class CompanyLoginClusterTest {
     }
 
     @Test
+    void draftSurvivesAnotherSingleSignOn() throws Exception {
+        oidc.putUser("dan", "ops");
+        try (HeadlessBrowser browser = HeadlessBrowser.open()) {
+            browser.navigate(CONSOLE + "#/routes");
+            browser.click("Use single sign-on");
+            browser.fill("login", "dan");
+            browser.click("Continue");
+            browser.click("New route…");
+            browser.fill("routeId", "kept");
+            browser.fill("uri", "lb://kept");
+            browser.script(
+                    "return fetch('api/v1/session', {method: 'DELETE', headers: {'X-Mainstay-Console': '1'}}).then(() => true)");
+            browser.awaitText("dialog[open]", "Your session has ended.");
+
+            // The provider still knows the user, so the new tab asks nothing.
+            browser.click("Use single sign-on");
+
+            browser.awaitNoText("dialog", "Your session has ended.");
+            browser.click("Review");
+            browser.click("Save");
+            browser.awaitText("[aria-label=Definition]", "lb://kept");
+        }
+    }
+
+    @Test
     void singleSignOnSurvivesRestartsAndEndsAtTheProvider() throws Exception {
         // A refresh that a change of the leader interrupts would lose a rotated token.
         oidc.putUser("ann", "ops", "no-rotation");

@@ -48,7 +48,7 @@ class UpgradeFromReleaseTest {
 
     @Test
     void releaseReadsSnapshotsWrittenBeforeFinalize() throws Exception {
-        try (TestCluster<NodeProcess> cluster = startReleased(2)) {
+        try (TestCluster<NodeProcess> cluster = startReleased(directory, 2)) {
             NodeProcess leader = cluster.node(1);
             assertThat(leader.terminate()).isTrue();
             Set<Path> earlier = snapshotManifests();
@@ -70,7 +70,7 @@ class UpgradeFromReleaseTest {
     /// The new node does not know the format level before it has installed the snapshot of `meta`.
     @Test
     void releaseJoinsUpgradedNodesBeforeFinalize() throws Exception {
-        try (TestCluster<NodeProcess> cluster = startReleased(2)) {
+        try (TestCluster<NodeProcess> cluster = startReleased(directory, 2)) {
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(node.terminate()).isTrue();
                 node.restart(JavaProcess.sameClasspath());
@@ -97,7 +97,7 @@ class UpgradeFromReleaseTest {
 
     @Test
     void consulChecksThatTheReleaseCannotRunAreRejectedUntilFinalize() throws Exception {
-        try (TestCluster<NodeProcess> cluster = startReleased(2, ConsulClient.ENABLED)) {
+        try (TestCluster<NodeProcess> cluster = startReleased(directory, 2, ConsulClient.ENABLED)) {
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(node.terminate()).isTrue();
                 node.restart(JavaProcess.sameClasspath());
@@ -133,7 +133,8 @@ class UpgradeFromReleaseTest {
         return manifests;
     }
 
-    private TestCluster<NodeProcess> startReleased(int nodes, String... more) throws Exception {
+    static TestCluster<NodeProcess> startReleased(Path directory, int nodes, String... more)
+            throws Exception {
         String released = Release.latest().classpath();
         return new TestCluster<>(
                 directory,
@@ -151,7 +152,7 @@ class UpgradeFromReleaseTest {
 
     @Test
     void queuesWorkAcrossReleasesAndKeepTheirReplicationFactors() throws Exception {
-        try (TestCluster<NodeProcess> cluster = startReleased(3)) {
+        try (TestCluster<NodeProcess> cluster = startReleased(directory, 3)) {
             cluster.awaitBalanced();
             upgrade(cluster, 1);
             try (Connection upgraded = QueueFlow.connect(cluster.node(1))) {
@@ -209,7 +210,7 @@ class UpgradeFromReleaseTest {
         }
     }
 
-    private static void upgrade(TestCluster<NodeProcess> cluster, int node) {
+    static void upgrade(TestCluster<NodeProcess> cluster, int node) {
         Conditions.await(
                 "n" + node + " may stop",
                 Workload.DEADLINE,

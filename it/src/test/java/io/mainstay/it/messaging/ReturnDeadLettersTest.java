@@ -99,4 +99,33 @@ class ReturnDeadLettersTest {
             assertThat(left.getMessageCount()).isZero();
         }
     }
+
+    @Test
+    void moveSaysWhenItCannotReachTheDeadLetters(@TempDir Path directory) throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("node"));
+                Connection connection =
+                        new ConnectionFactory()
+                                .newConnection(
+                                        List.of(new Address("127.0.0.1", node.amqpPort())))) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("dead", true, false, false, null);
+            channel.confirmSelect();
+            for (int i = 0; i < 10_001; i++) {
+                channel.basicPublish("", "dead", null, new byte[1]);
+            }
+            channel.waitForConfirmsOrDie();
+
+            CliRunner.Result result =
+                    new CliRunner(directory)
+                            .run(
+                                    Map.of("MAINSTAY_SERVER", node.httpUrl()),
+                                    "queue",
+                                    "move",
+                                    "dead",
+                                    "--to-origin");
+
+            assertThat(result.out()).contains("too many messages at the head");
+            assertThat(result.exitCode()).isNotZero();
+        }
+    }
 }

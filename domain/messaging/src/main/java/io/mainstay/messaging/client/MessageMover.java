@@ -111,6 +111,16 @@ final class MessageMover {
                         && stopReason.isEmpty();
         if (acks.isEmpty()
                 && (!hasMore || isCancelled.getAsBoolean() || readBytes >= MAX_CALL_BYTES)) {
+            // Another request would skip the same messages.
+            if (moved == 0
+                    && skipped > 0
+                    && unread > 0
+                    && !isSourceEmpty
+                    && stopReason.isEmpty()
+                    && request.sequence() == null) {
+                stopReason =
+                        "too many messages at the head of the queue cannot be returned; move them to another queue first";
+            }
             finish();
         } else if (hasMore && acks.size() < MAX_BATCH_MESSAGES && batchBytes < MAX_BATCH_BYTES) {
             session.get(request.source(), false, this::onFetched);
@@ -149,7 +159,9 @@ final class MessageMover {
 
     private void withSpace(Delivery delivery, MoveRequest.Target target) {
         QueueView queue = target.queue();
-        if (queue.type() == QueueView.Type.STREAM
+        if (queue.settings().messageTtlMs() == 0 && queue.settings().deadLetterExchange() == null) {
+            refuse(queue, "the target queue has a message TTL of 0, and would drop the messages");
+        } else if (queue.type() == QueueView.Type.STREAM
                 || (queue.settings().maxLength() < 0 && queue.settings().maxBytes() < 0)) {
             add(delivery, target, Space.UNLIMITED);
         } else if (spaces.get(queue.id()) instanceof Space known) {
@@ -181,10 +193,16 @@ final class MessageMover {
         } else if (!acks.isEmpty()) {
             // The target's consumers may make space meanwhile.
             commit(() -> withSpace(delivery, target));
-        } else if (request.destination() instanceof MoveRequest.ToQueue) {
-            stop("the target queue is full");
         } else {
-            fullTargets.add(target.queue().id());
+            refuse(target.queue(), "the target queue is full");
+        }
+    }
+
+    private void refuse(QueueView target, String reason) {
+        if (request.destination() instanceof MoveRequest.ToQueue) {
+            stop(reason);
+        } else {
+            fullTargets.add(target.id());
             skipped++;
             fetchNext();
         }

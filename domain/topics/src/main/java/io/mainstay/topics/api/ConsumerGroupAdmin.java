@@ -50,6 +50,10 @@ public interface ConsumerGroupAdmin {
         /// @param unixMs Unix time in milliseconds
         @Tag(3)
         record Since(long unixMs) implements ResetTarget {}
+
+        /// @param offsets one for each partition, in order
+        @Tag(4)
+        record PerPartition(List<Long> offsets) implements ResetTarget {}
     }
 
     /// The outcome of an offset reset.

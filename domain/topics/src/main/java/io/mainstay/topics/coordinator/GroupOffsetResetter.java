@@ -30,6 +30,12 @@ record GroupOffsetResetter(
             ResetTarget to,
             boolean dryRun,
             Map<Integer, Long> committed) {
+        if (to instanceof ResetTarget.PerPartition(List<Long> each)
+                && each.size() != topic.partitions()) {
+            return rejected(
+                    "Topic '%s' has %d partitions, but %d offsets were given"
+                            .formatted(topic.name(), topic.partitions(), each.size()));
+        }
         return topicStore
                 .currentOffsets(topic.partitionIds())
                 .thenCompose(ranges -> resetWithin(ranges, group, topic, to, dryRun, committed));
@@ -89,6 +95,9 @@ record GroupOffsetResetter(
             case ResetTarget.Offset(long offset) ->
                     CompletableFuture.completedFuture(
                             Math.clamp(offset, range.start(), range.end()));
+            case ResetTarget.PerPartition(List<Long> each) ->
+                    targetOffset(
+                            topic, partition, range, new ResetTarget.Offset(each.get(partition)));
             case ResetTarget.Since(long unixMs) ->
                     topicStore
                             .offsetForTime(topic, partition, unixMs)

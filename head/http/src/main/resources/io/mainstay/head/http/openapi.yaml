@@ -3200,9 +3200,12 @@ paths:
           application/json:
             schema:
               type: object
-              required: [to]
               properties:
-                to: { type: string, description: "`earliest`, `latest`, an offset, or a time. A time selects the first record at or after it." }
+                to: { type: string, description: "`earliest`, `latest`, an offset, or a time. A time selects the first record at or after it. Required without `offsets`." }
+                offsets:
+                  type: array
+                  description: An offset for each partition, such as those of a dry run.
+                  items: { type: object, required: [partition, offset], properties: { partition: { type: integer }, offset: { type: integer, format: int64 } } }
                 dryRun: { type: boolean, default: false, description: Reports the effect without changing anything. }
       responses:
         "200":
@@ -4045,7 +4048,7 @@ paths:
             covers the next 5,000 messages or 16 MiB; `looked` in the response is the number of messages scanned.
           schema: { type: string }
         - { name: bodyBytes, in: query, description: Maximum number of bytes returned per body., schema: { type: integer, minimum: 1, maximum: 16777216, default: 1048576 } }
-        - { name: sequence, in: query, description: "Selects one message by its `sequence`, within the limits of a search.", schema: { type: integer } }
+        - { name: id, in: query, description: "Selects one message by its `id`, within the limits of a search.", schema: { type: string } }
       responses:
         "200":
           description: Success.
@@ -5493,7 +5496,7 @@ components:
       properties:
         target: { type: string, description: Another queue in the same virtual host. Required without `toOrigin`. }
         toOrigin: { type: boolean, default: false, description: "Returns each dead letter to the queue in the latest entry of its `x-death` header, with the exchange and routing key that it had there." }
-        sequence: { type: integer, description: "Moves only the peeked message with this `sequence`." }
+        id: { type: string, description: "Moves only the peeked message with this `id`." }
         limit: { type: integer, minimum: 1, maximum: 10000, default: 10000, description: "Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more." }
     NewQueue:
       type: object
@@ -7211,7 +7214,8 @@ components:
         operatorPolicy: { type: string }
         arguments: { type: object, description: The arguments as declared. }
         settings: { $ref: "#/components/schemas/QueueSettings", description: The effective settings from arguments and policies; limits that are not set are omitted. Present only when a single queue is requested. }
-        deadLetterProblem: { enum: [NO_EXCHANGE, NO_BINDING, NO_QUEUE], description: "Present if dead letters reach no queue: the exchange is missing, it has no binding, or the routing key for the default exchange names no queue." }
+        deadLetterProblem: { enum: [NO_EXCHANGE, NO_BINDING, NO_ROUTE, NO_QUEUE], description: "Present if dead letters reach no queue: the exchange is missing, it has no binding, their routing key matches no binding, or the routing key for the default exchange names no queue." }
+        deadLetterSources: { type: array, items: { type: string }, description: "Up to 20 queues whose dead letters may be routed directly to this one. Not in lists." }
     QueueSettings:
       description: The effective settings of a queue. Those that are not set are omitted.
       type: object
@@ -7299,7 +7303,7 @@ components:
       allOf:
         - { $ref: "#/components/schemas/MessageProperties" }
         - type: object
-          required: [exchange, routingKey, redelivered, returns, bytes, payload, encoding, truncated, sequence]
+          required: [exchange, routingKey, redelivered, returns, bytes, payload, encoding, truncated, id]
           properties:
             exchange: { type: string }
             routingKey: { type: string }
@@ -7310,7 +7314,7 @@ components:
             encoding: { enum: [text, base64] }
             truncated: { type: boolean, description: Whether `payload` contains only the beginning of the body. }
             position: { type: integer, description: "Peek only: the position in the queue, starting at 1." }
-            sequence: { type: integer, description: Identifies the message in its queue. }
+            id: { type: string, description: Identifies the message while it is in this queue. }
             decoded: { type: object, description: "The entries of a JMS map message, or those of a stream message by index. Absent if the body is truncated or exceeds 16 KiB." }
     MessageProperties:
       description: The AMQP properties that are set on a message.

@@ -86,6 +86,12 @@ final class KvKeyCalls {
 
     static void put(AdminRequest request, KvStore store) throws BadRequestException {
         byte[] key = keyOf(request);
+        if (store.id().protocol() == KvProtocol.CONSUL && key[0] == '/') {
+            throw new BadRequestException(
+                    "key",
+                    "a Consul key must not start with a slash, because clients remove it",
+                    "");
+        }
         request.readBody(
                 KvRoutes.MAX_BODY_BYTES,
                 body -> {

@@ -76,7 +76,9 @@ final class AdminFieldTableJson {
             case NUMBER -> {
                 if (value.isIntegralNumber() && !value.canConvertToLong()) {
                     throw new BadRequestException(
-                            "number", name + " is too large", "a 64-bit integer");
+                            "number",
+                            "the number in '" + name + "' is too large",
+                            "a 64-bit integer");
                 }
                 yield value.isIntegralNumber() ? (Object) value.longValue() : value.doubleValue();
             }

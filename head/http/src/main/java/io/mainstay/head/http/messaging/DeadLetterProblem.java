@@ -3,8 +3,13 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A reason why the dead letters of a queue reach no other queue.
 enum DeadLetterProblem {
@@ -12,6 +17,9 @@ enum DeadLetterProblem {
 
     /// The exchange has no binding and no alternate exchange.
     NO_BINDING,
+
+    /// The dead letter routing key matches no binding.
+    NO_ROUTE,
 
     /// The exchange is the default one, and no queue has the name of the routing key.
     NO_QUEUE;
@@ -32,9 +40,28 @@ enum DeadLetterProblem {
         if (exchange == null) {
             return NO_EXCHANGE;
         }
-        return vhost.bindingsFrom(name).isEmpty()
-                        && ExchangeSummaryJson.of(exchange).alternate().isEmpty()
-                ? NO_BINDING
+        if (vhost.bindingsFrom(name).isEmpty()
+                && ExchangeSummaryJson.of(exchange).alternate().isEmpty()) {
+            return NO_BINDING;
+        }
+        return queue.settings().deadLetterRoutingKey() instanceof String key
+                        && isUnroutable(vhost, exchange, key)
+                ? NO_ROUTE
                 : null;
+    }
+
+    /// Returns false if the route depends on a message's headers.
+    private static boolean isUnroutable(VhostView vhost, ExchangeView exchange, String key) {
+        AtomicBoolean readsHeaders = new AtomicBoolean();
+        List<QueueView> targets = new ArrayList<>();
+        vhost.route(
+                exchange,
+                key,
+                () -> {
+                    readsHeaders.set(true);
+                    return FieldTable.EMPTY;
+                },
+                targets);
+        return targets.isEmpty() && !readsHeaders.get();
     }
 }

@@ -121,7 +121,8 @@ final class MessageCalls {
                             search.matchesAll() ? count : MessageSearch.MAX_SEARCHED,
                             MessageSearch.MAX_PEEKED_BYTES,
                             messages -> {
-                                request.respond(200, search.search(messages, count, bodyBytes));
+                                request.respond(
+                                        200, search.search(queue, messages, count, bodyBytes));
                             },
                             rejected -> {
                                 MessagingCallSupport.respondRejected(

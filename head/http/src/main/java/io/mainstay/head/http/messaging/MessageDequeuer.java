@@ -61,7 +61,7 @@ final class MessageDequeuer implements RequestClient.FetchListener {
     public void onFetched(GetOutcome.Fetched message) {
         Delivery delivery = message.delivery();
         responseBytes += delivery.message().bodyBytes();
-        items.add(QueuedMessageJson.of(delivery, Integer.MAX_VALUE, null));
+        items.add(QueuedMessageJson.of(queue, delivery, Integer.MAX_VALUE, null, count == 1));
     }
 
     @Override

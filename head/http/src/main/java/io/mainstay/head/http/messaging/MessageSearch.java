@@ -3,6 +3,7 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -25,45 +26,37 @@ final class MessageSearch {
     /// In lower case. If it is empty, every message matches.
     private final byte[] needle;
 
-    /// Selects one message; negative for all.
-    private final long sequence;
+    /// Selects one message; empty for all.
+    private final String id;
 
-    private MessageSearch(String query, long sequence) {
+    private MessageSearch(String query, String id) {
         this.needle = query.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < needle.length; i++) {
             needle[i] = toLowerAscii(needle[i]);
         }
-        this.sequence = sequence;
+        this.id = id;
     }
 
     static MessageSearch of(AdminRequest request) throws BadRequestException {
-        String sequence = request.query("sequence", "");
-        if (!sequence.matches("\\d{0,18}")) {
-            throw new BadRequestException(
-                    "sequence",
-                    "sequence has an invalid value: '" + sequence + "'",
-                    "the sequence of a peeked message");
-        }
-        return new MessageSearch(
-                request.query("find", ""), sequence.isEmpty() ? -1 : Long.parseLong(sequence));
+        return new MessageSearch(request.query("find", ""), request.query("id", ""));
     }
 
     boolean matchesAll() {
-        return needle.length == 0 && sequence < 0;
+        return needle.length == 0 && id.isEmpty();
     }
 
     /// Returns the response: the matching `items`, and the number of messages scanned as `looked`.
     ///
-    /// @param messages the messages at the head of a queue
+    /// @param messages the messages at the head of the queue
     /// @param count the max number of results
-    MessagesJson search(List<Delivery> messages, int count, int bodyBytes) {
+    MessagesJson search(QueueView queue, List<Delivery> messages, int count, int bodyBytes) {
         List<QueuedMessageJson> items = new ArrayList<>();
         int scanned = 0;
         while (scanned < messages.size() && items.size() < count) {
             Delivery delivery = messages.get(scanned++);
-            if ((sequence < 0 || sequence == delivery.sequence())
+            if ((id.isEmpty() || id.equals(QueuedMessageJson.idOf(queue, delivery)))
                     && contains(delivery.message(), needle)) {
-                items.add(QueuedMessageJson.of(delivery, bodyBytes, scanned));
+                items.add(QueuedMessageJson.of(queue, delivery, bodyBytes, scanned, count == 1));
             }
         }
         return new MessagesJson(items, scanned);

@@ -5,7 +5,6 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
-import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -35,7 +34,7 @@ record MoveCall(AdminRequest request, Messaging messaging, VhostView vhost) {
         boolean toOrigin = body.booleanValue("toOrigin", false);
         String target = body.string("target");
         int limit = body.intValue("limit", 1, MAX_MOVED, MAX_MOVED);
-        long sequence = body.longValue("sequence", 0, Long.MAX_VALUE, -1);
+        String id = body.string("id");
         body.rejectUnknownFields();
         if (!toOrigin) {
             target = body.requiredString("target");
@@ -55,10 +54,10 @@ record MoveCall(AdminRequest request, Messaging messaging, VhostView vhost) {
         String description =
                 "moving messages from queue %s to %s"
                         .formatted(source.name(), target == null ? "their origins" : target);
-        if (sequence < 0) {
+        if (id == null) {
             move(new MoveRequest(source, destination, limit, null), Long.MAX_VALUE, description);
         } else {
-            moveOne(new MoveRequest(source, destination, 1, sequence), sequence, description);
+            moveOne(source, destination, id, description);
         }
     }
 
@@ -79,18 +78,19 @@ record MoveCall(AdminRequest request, Messaging messaging, VhostView vhost) {
     }
 
     /// Peeks first, so that no message after the selected one is withheld from consumers.
-    private void moveOne(MoveRequest move, long sequence, String description) {
+    private void moveOne(
+            QueueView source, MoveRequest.Destination destination, String id, String description) {
         MessagingCallSupport.client(request, messaging)
                 .peek(
-                        move.source(),
+                        source,
                         MessageSearch.MAX_SEARCHED,
                         MessageSearch.MAX_PEEKED_BYTES,
                         messages -> {
                             int index =
                                     messages.stream()
-                                            .map(Delivery::sequence)
+                                            .map(each -> QueuedMessageJson.idOf(source, each))
                                             .toList()
-                                            .indexOf(sequence);
+                                            .indexOf(id);
                             if (index < 0) {
                                 request.respondError(
                                         404,
@@ -98,7 +98,11 @@ record MoveCall(AdminRequest request, Messaging messaging, VhostView vhost) {
                                         "the message is no longer ready in the queue",
                                         "");
                             } else {
-                                move(move, index + 1, description);
+                                long sequence = messages.get(index).sequence();
+                                move(
+                                        new MoveRequest(source, destination, 1, sequence),
+                                        index + 1,
+                                        description);
                             }
                         },
                         this::respondRejected);

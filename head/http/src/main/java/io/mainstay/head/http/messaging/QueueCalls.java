@@ -191,7 +191,8 @@ final class QueueCalls {
                 queue.operatorPolicy(),
                 AdminFieldTableJson.toJson(queue.arguments()),
                 settings,
-                DeadLetterProblem.of(queue, vhost));
+                DeadLetterProblem.of(queue, vhost),
+                settings == null ? null : QueueJson.deadLetterSourcesOf(queue, vhost));
     }
 
     private record QueueBody(

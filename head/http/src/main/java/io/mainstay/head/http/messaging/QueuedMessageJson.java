@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 import io.mainstay.head.http.router.PayloadText;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.BodyType;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
@@ -20,6 +21,7 @@ import java.util.Map;
 
 /// A message of a queue.
 ///
+/// @param id see [#idOf]
 /// @param decoded the entries of a JMS map or stream message, unless the body is truncated
 record QueuedMessageJson(
         String exchange,
@@ -32,13 +34,26 @@ record QueuedMessageJson(
         String encoding,
         boolean truncated,
         @Nullable Integer position,
-        long sequence,
+        String id,
         @Nullable Map<String, @Nullable Object> decoded) {
 
     /// A decoded value takes many times the heap of its encoding, and a response has up to 100 messages.
     private static final int MAX_DECODED_BYTES = 16 << 10;
 
-    static QueuedMessageJson of(Delivery delivery, int maxBodyBytes, @Nullable Integer position) {
+    private static final int MAX_DECODED_BYTES_OF_ONE = 1 << 20;
+
+    /// Includes the queue's id, because a queue that is declared again restarts its sequences.
+    static String idOf(QueueView queue, Delivery delivery) {
+        return "%x-%x".formatted(queue.id(), delivery.sequence());
+    }
+
+    /// @param isOnly whether the response has no other message
+    static QueuedMessageJson of(
+            QueueView queue,
+            Delivery delivery,
+            int maxBodyBytes,
+            @Nullable Integer position,
+            boolean isOnly) {
         StoredMessage message = delivery.message();
         ByteBuffer body = message.body();
         boolean truncated = body.remaining() > maxBodyBytes;
@@ -47,7 +62,12 @@ record QueuedMessageJson(
         }
         String text = PayloadText.decodeUtf8(body.duplicate(), truncated);
         MessageProperties properties = message.decodeProperties();
-        Map<String, @Nullable Object> decoded = truncated ? null : decode(properties, body);
+        Map<String, @Nullable Object> decoded =
+                truncated
+                                || body.remaining()
+                                        > (isOnly ? MAX_DECODED_BYTES_OF_ONE : MAX_DECODED_BYTES)
+                        ? null
+                        : decode(properties, body);
         return new QueuedMessageJson(
                 message.exchange(),
                 message.routingKey(),
@@ -59,7 +79,7 @@ record QueuedMessageJson(
                 text == null ? "base64" : "text",
                 truncated,
                 position,
-                delivery.sequence(),
+                idOf(queue, delivery),
                 decoded);
     }
 
@@ -71,8 +91,7 @@ record QueuedMessageJson(
                         properties.has(Property.CONTENT_TYPE)
                                 ? properties.text(Property.CONTENT_TYPE)
                                 : null);
-        if ((type != BodyType.MAP && type != BodyType.STREAM)
-                || body.remaining() > MAX_DECODED_BYTES) {
+        if (type != BodyType.MAP && type != BodyType.STREAM) {
             return null;
         }
         Map<String, Object> entries = new LinkedHashMap<>();

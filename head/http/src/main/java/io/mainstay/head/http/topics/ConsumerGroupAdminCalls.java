@@ -37,12 +37,12 @@ import java.util.function.Consumer;
 /// Lists, describes and deletes consumer groups, and resets their offsets, under
 /// `/api/v1/messaging/groups`.
 final class ConsumerGroupAdminCalls {
+    /// Fits an offset for each partition of the largest topic.
+    private static final int MAX_OFFSETS_BODY_BYTES = 1 << 20;
 
     private static final String GROUPS = "/api/v1/messaging/groups";
     private static final String GROUP = GROUPS + "/{group}";
     private static final String GROUP_OFFSETS = GROUP + "/topics/{topic}";
-
-    private static final int MAX_INITIAL_OFFSETS = 1_000;
 
     private ConsumerGroupAdminCalls() {}
 
@@ -173,8 +173,6 @@ final class ConsumerGroupAdminCalls {
                         lag -> request.respond(200, ConsumerGroupDetailsJson.of(details, lag))));
     }
 
-    private record ResetOffsetsBody(String to, boolean dryRun) {}
-
     private static void resetOffsets(
             AdminRequest request, TopicNamespace namespace, @Nullable Broker broker) {
         if (!new KafkaAclGuard(namespace.acls())
@@ -188,25 +186,28 @@ final class ConsumerGroupAdminCalls {
             return;
         }
         request.readBody(
-                TopicRouteFactory.BODY_BYTES,
-                ResetOffsetsBody.class,
+                MAX_OFFSETS_BODY_BYTES,
                 body -> {
-                    ConsumerGroupAdmin.ResetTarget to = parseTarget(body.to());
+                    ConsumerGroupAdmin.ResetTarget to =
+                            body.has("offsets")
+                                    ? parseOffsets(body, topic)
+                                    : parseTarget(body.requiredString("to"));
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
                             request.onLoop(
-                                    outcome ->
-                                            onOffsetsReset(request, topic, outcome, body.dryRun()));
+                                    outcome -> onOffsetsReset(request, topic, outcome, dryRun));
                     String group = request.pathParam(0);
                     Runnable reset =
                             () ->
                                     namespace
                                             .groups()
                                             .admin()
-                                            .resetOffsets(group, topic, to, body.dryRun())
+                                            .resetOffsets(group, topic, to, dryRun)
                                             .thenAccept(response);
                     respond(
                             request,
-                            broker == null || body.dryRun()
+                            broker == null || dryRun
                                     ? CompletableFuture.completedFuture(false)
                                     : prepareReset(broker, group, topic),
                             request.onLoop(
@@ -229,7 +230,7 @@ final class ConsumerGroupAdminCalls {
             return;
         }
         request.readBody(
-                TopicRouteFactory.BODY_BYTES,
+                MAX_OFFSETS_BODY_BYTES,
                 body -> {
                     TopicView topic = namespace.store().topics().topic(request.pathParam(1));
                     if (topic == null) {
@@ -240,13 +241,7 @@ final class ConsumerGroupAdminCalls {
                                 "");
                         return;
                     }
-                    Map<Integer, Long> offsets = new TreeMap<>();
-                    for (JsonRequestBody item : body.objects("offsets", MAX_INITIAL_OFFSETS)) {
-                        offsets.put(
-                                (int) item.longValue("partition", 0, topic.partitions() - 1),
-                                item.longValue("offset", 0, Long.MAX_VALUE));
-                        item.rejectUnknownFields();
-                    }
+                    Map<Integer, Long> offsets = offsetsOf(body, topic);
                     body.rejectUnknownFields();
                     if (offsets.isEmpty()) {
                         throw new BadRequestException(
@@ -335,6 +330,31 @@ final class ConsumerGroupAdminCalls {
                             }
                         });
         respond(request, namespace.groupQuota().admit(group), next);
+    }
+
+    private static ConsumerGroupAdmin.ResetTarget parseOffsets(
+            JsonRequestBody body, TopicView topic) throws BadRequestException {
+        Map<Integer, Long> offsets = offsetsOf(body, topic);
+        if (offsets.size() < topic.partitions()) {
+            throw new BadRequestException(
+                    "offsets",
+                    "offsets lacks a partition",
+                    "one for each of the topic's " + topic.partitions());
+        }
+        return new ConsumerGroupAdmin.ResetTarget.PerPartition(List.copyOf(offsets.values()));
+    }
+
+    /// Returns the offsets sorted by partition.
+    private static Map<Integer, Long> offsetsOf(JsonRequestBody body, TopicView topic)
+            throws BadRequestException {
+        Map<Integer, Long> offsets = new TreeMap<>();
+        for (JsonRequestBody item : body.objects("offsets", topic.partitions())) {
+            offsets.put(
+                    (int) item.longValue("partition", 0, topic.partitions() - 1),
+                    item.longValue("offset", 0, Long.MAX_VALUE));
+            item.rejectUnknownFields();
+        }
+        return offsets;
     }
 
     private static ConsumerGroupAdmin.ResetTarget parseTarget(String to)

@@ -325,18 +325,15 @@ class MessagingCallsTest {
     }
 
     @Test
-    void oneMessageIsMovedByItsSequence() throws Exception {
+    void oneMessageIsMovedByItsId() throws Exception {
         call("PUT", "queues/dead", "{\"arguments\":{\"x-queue-type\":\"quorum\"}}");
         call("PUT", "queues/orders", "");
         for (int i = 0; i < 4; i++) {
             publish("dead", "m" + i);
         }
-        long sequence =
-                call("GET", "queues/dead/messages?find=m2", "")
-                        .json()
-                        .at("/items/0/sequence")
-                        .longValue();
-        String move = "{\"target\":\"orders\",\"sequence\":" + sequence + "}";
+        String id =
+                call("GET", "queues/dead/messages?find=m2", "").json().at("/items/0/id").asString();
+        String move = "{\"target\":\"orders\",\"id\":\"" + id + "\"}";
 
         assertThat(call("POST", "queues/dead/move", move).json().path("moved").intValue())
                 .isEqualTo(1);
@@ -348,6 +345,35 @@ class MessagingCallsTest {
                                 .findValuesAsString("returns"))
                 .containsOnly("0");
         assertThat(call("POST", "queues/dead/move", move).code()).isEqualTo("no-message");
+
+        call("DELETE", "queues/dead", "");
+        call("PUT", "queues/dead", "");
+        for (int i = 0; i < 4; i++) {
+            publish("dead", "new" + i);
+        }
+        assertThat(call("POST", "queues/dead/move", move).code()).isEqualTo("no-message");
+        assertThat(call("GET", "queues/dead/messages?id=" + id, "").json().get("items")).isEmpty();
+    }
+
+    @Test
+    void moveKeepsMessagesThatItsTargetWouldDropAtOnce() throws Exception {
+        call("PUT", "queues/dead", "");
+        call("PUT", "queues/instant", "{\"arguments\":{\"x-message-ttl\":0}}");
+        publishDeadLetter("instant", "kept");
+
+        assertThat(
+                        call("POST", "queues/dead/move", "{\"target\":\"instant\"}")
+                                .json()
+                                .get("stopped")
+                                .asString())
+                .contains("TTL of 0");
+        assertThat(
+                        call("POST", "queues/dead/move", "{\"toOrigin\":true}")
+                                .json()
+                                .get("skipped")
+                                .intValue())
+                .isOne();
+        assertThat(payloads("dead")).containsExactly("kept");
     }
 
     @Test
@@ -400,7 +426,7 @@ class MessagingCallsTest {
         var before = call("GET", "queues/dead/messages", "").json().path("items").path(0);
         call("POST", "queues/dead/move", "{\"target\":\"orders\"}");
         var after = call("GET", "queues/orders/messages", "").json().path("items").path(0);
-        assertThat(after).isEqualTo(before);
+        assertThat(after.asObject().without("id")).isEqualTo(before.asObject().without("id"));
         assertThat(after.path("expiration").stringValue()).isEqualTo("3600000");
     }
 
