@@ -1,6 +1,6 @@
 import { Fragment } from "preact";
 import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
-import { ConnectionLost } from "./banners";
+import { StaleData } from "./banners";
 import { DialogScope, namespaceScope } from "./dialog";
 import { linkBack, useHashLocation, link, rememberViewAs } from "./hash-router";
 import { chooseLanguage, fromNode, language, LANGUAGES, t } from "./i18n";
@@ -27,7 +27,7 @@ export function App() {
     <div class="shell">
       <Sidebar page={page} />
       <main id="main" tabIndex={-1}>
-        <ConnectionLost live={live} />
+        <StaleData live={live} />
         {connection === "signed-out" || (live.needsUser && page.needsUser) ? (
           <SignIn />
         ) : overview === null ? (

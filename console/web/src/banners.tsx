@@ -42,9 +42,12 @@ export function NoService({ overview, namespace }: { overview: Overview; namespa
   );
 }
 
-export function ConnectionLost({ live }: { live: Live }) {
+/** Warns on every page that its data may be stale. */
+export function StaleData({ live }: { live: Live }) {
   if (live.connection !== "lost") {
-    return null;
+    return live.overview?.health.problems.some((each) => each.code === "no-majority") ? (
+      <p class="banner bad" role="alert">{t("This node has no quorum, so the data shown may be out of date. Use another node.")}</p>
+    ) : null;
   }
   return (
     <div class="banner bad" role="alert">

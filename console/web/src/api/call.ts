@@ -21,7 +21,8 @@ export { ApiError, type Fields };
 /** The result of a write. `call` fails if `changed` is false. */
 export type WriteResult = Partial<schema.ChangedTopology>;
 
-const READ_TIMEOUT_MS = 5_000;
+/** The node waits for seconds for a partition without a leader. */
+const READ_TIMEOUT_MS = 10_000;
 /** Writes wait for the disk, and a move waits for it for each of its messages. */
 const WRITE_TIMEOUT_MS = 30_000;
 

@@ -58,6 +58,10 @@ class ConsoleClusterTest {
         everyPageLoads();
         writesSucceed();
         downNodeIsReplacedKeptAndRemoved();
+
+        cluster.stop(1);
+        open("documents");
+        browser.awaitText("main > .banner", "may be out of date");
         assertThat(browser.errors()).allMatch(line -> line.contains("Failed to load resource"));
     }
 

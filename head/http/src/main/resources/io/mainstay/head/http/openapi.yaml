@@ -3231,7 +3231,6 @@ paths:
               properties:
                 offsets:
                   type: array
-                  maxItems: 1000
                   items: { type: object, required: [partition, offset], properties: { partition: { type: integer }, offset: { type: integer, format: int64 } } }
       responses:
         "200":
