@@ -231,16 +231,19 @@ final class VoterReconciler {
                                                 group.id(), each.listeners().keySet()))
                         .map(ClusterMember::node)
                         .toList();
-        boolean lacksListener =
+        // A leader that is drained, or that its clients cannot reach, does not wait for the voters
+        // that are down.
+        boolean isUrgent =
                 members.stream()
                         .anyMatch(
                                 each ->
                                         each.node() == groups.nodeId()
-                                                && !constraints.isServedBy(
-                                                        group.id(), each.listeners().keySet()));
-        // A leader that its clients cannot reach does not wait for the voters that are down.
+                                                && (each.isDrained()
+                                                        || !constraints.isServedBy(
+                                                                group.id(),
+                                                                each.listeners().keySet())));
         List<Integer> mayLead =
-                !serving.isEmpty() && (lacksListener || ready.containsAll(fit)) ? serving : fit;
+                !serving.isEmpty() && (isUrgent || ready.containsAll(fit)) ? serving : fit;
         if (!ready.containsAll(mayLead)) {
             // Wait while a node is down or has only just returned.
             return false;
