@@ -4,6 +4,7 @@ import { Dialog } from "./dialog";
 import { ago, count, dateTime, pluralize, timeOfDay } from "./format";
 import { reportFromNode, t, tx } from "./i18n";
 import { live, useLive, type Live } from "./live";
+import { hasStaleData } from "./polling";
 import { Text } from "./text";
 import { linkWithParams } from "./hash-router";
 
@@ -47,6 +48,8 @@ export function StaleData({ live }: { live: Live }) {
   if (live.connection !== "lost") {
     return live.overview?.health.problems.some((each) => each.code === "no-majority") ? (
       <p class="banner bad" role="alert">{t("This node has no quorum, so the data shown may be out of date. Use another node.")}</p>
+    ) : live.connection === "live" && hasStaleData() ? (
+      <p class="banner warn" role="alert">{t("The node did not respond to a request of this page, so the data shown may be out of date. Retrying.")}</p>
     ) : null;
   }
   return (

@@ -32,6 +32,11 @@ export function usePolled<T>(key: string, read: () => Promise<T>, epoch: number,
   return polled.key === key ? polled : { value: null, notFound: false, problem: "" };
 }
 
+/** The pollers whose last read got no response. */
+const unanswered = new Set<Poller>();
+
+export const hasStaleData = () => unanswered.size > 0;
+
 /** Reads in flight. */
 const reads = new Set<Promise<unknown>>();
 let changes = 0;
@@ -75,6 +80,7 @@ class Poller {
 
   stop() {
     this.generation++;
+    unanswered.delete(this);
     clearTimeout(this.timer);
   }
 
@@ -102,12 +108,13 @@ class Poller {
     let value: unknown = null;
     let notFound = false;
     let problem = "";
+    let isAnswered = true;
     const read = this.read();
     reads.add(read);
     try {
       value = await read;
     } catch (failure) {
-      // `Live` detects and reports a lost connection.
+      isAnswered = failure instanceof ApiError;
       notFound = failure instanceof ApiError && failure.status === 404;
       problem = failure instanceof ApiError && !notFound && failure.status !== 401 ? failure.message : "";
     }
@@ -116,12 +123,15 @@ class Poller {
       return;
     }
     this.busy = false;
+    unanswered[isAnswered ? "delete" : "add"](this);
     if (value !== null || notFound || problem !== "") {
       this.show(value as never, notFound, problem);
     }
     if (this.pending) {
       this.pending = false;
       this.requestPoll();
+    } else if (!isAnswered) {
+      this.in(this.intervalMs ?? NOT_FOUND_INTERVAL_MS);
     } else if (this.intervalMs !== undefined) {
       this.in(notFound ? Math.max(this.intervalMs, NOT_FOUND_INTERVAL_MS) : this.intervalMs);
     }

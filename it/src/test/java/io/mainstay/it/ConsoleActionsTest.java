@@ -286,6 +286,18 @@ class ConsoleActionsTest extends ConsoleFixture {
     }
 
     @Test
+    void unansweredReadIsFlaggedUntilItSucceeds() throws Exception {
+        channel.queueDeclare("stale", true, false, false, null);
+        open("queues/%2F/stale");
+        browser.awaitText(".tiles", "Ready");
+        browser.script(
+                "window.send = fetch; window.fetch = (url, options) => url.includes('queues/stale') ? Promise.reject(new DOMException('', 'TimeoutError')) : send(url, options)");
+        browser.awaitText("main > .banner", "may be out of date");
+        browser.script("window.fetch = send");
+        browser.awaitNoText("main", "may be out of date");
+    }
+
+    @Test
     void pendingWriteCannotBeCancelled() throws Exception {
         channel.queueDeclare("slow", true, false, false, null);
         publish("", "slow", Map.of(), "m");

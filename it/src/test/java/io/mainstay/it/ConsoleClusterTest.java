@@ -54,6 +54,7 @@ class ConsoleClusterTest {
         drainAndRebalance();
 
         cluster.stop(3);
+        drainDoesNotWaitForTheDownNode();
         outageIsShown();
         everyPageLoads();
         writesSucceed();
@@ -109,6 +110,17 @@ class ConsoleClusterTest {
         browser.awaitNoText("dialog", "Measuring");
         assertThat(browser.texts("dialog .bad")).isEmpty();
         browser.click("Cancel");
+    }
+
+    private void drainDoesNotWaitForTheDownNode() {
+        browser.awaitText(".nodes tr:last-child", "already down");
+        browser.clickByLabel("Drain n1");
+        Conditions.await(
+                "no leader on n1",
+                Duration.ofMinutes(1),
+                () -> browser.texts(".nodes [data-label=leads]").getFirst().equals("0"));
+        browser.clickByLabel("Undrain n1");
+        browser.awaitNoText(".nodes", "drained");
     }
 
     private void outageIsShown() throws Exception {
