@@ -358,6 +358,7 @@ class ConsoleOperationsTest {
         browser.click("orders");
         capture("route", ".tiles", "closed");
         browser.click("Edit…");
+        browser.fill("order", "5");
         browser.click("Review");
         browser.awaitText("dialog", "is valid");
         call("PUT", path, route.formatted(77));
