@@ -188,12 +188,16 @@ final class ConsumerGroupAdminCalls {
         request.readBody(
                 MAX_OFFSETS_BODY_BYTES,
                 body -> {
-                    ConsumerGroupAdmin.ResetTarget to =
-                            body.has("offsets")
-                                    ? parseOffsets(body, topic)
-                                    : parseTarget(body.requiredString("to"));
+                    String target = body.string("to");
+                    Map<Integer, Long> offsets = offsetsOf(body, topic);
                     boolean dryRun = body.booleanValue("dryRun", false);
                     body.rejectUnknownFields();
+                    if ((target == null) == offsets.isEmpty()) {
+                        throw new BadRequestException(
+                                "to", "give either 'to' or 'offsets'", "one of the two");
+                    }
+                    ConsumerGroupAdmin.ResetTarget to =
+                            target == null ? perPartition(offsets, topic) : parseTarget(target);
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
                             request.onLoop(
                                     outcome -> onOffsetsReset(request, topic, outcome, dryRun));
@@ -332,9 +336,8 @@ final class ConsumerGroupAdminCalls {
         respond(request, namespace.groupQuota().admit(group), next);
     }
 
-    private static ConsumerGroupAdmin.ResetTarget parseOffsets(
-            JsonRequestBody body, TopicView topic) throws BadRequestException {
-        Map<Integer, Long> offsets = offsetsOf(body, topic);
+    private static ConsumerGroupAdmin.ResetTarget perPartition(
+            Map<Integer, Long> offsets, TopicView topic) throws BadRequestException {
         if (offsets.size() < topic.partitions()) {
             throw new BadRequestException(
                     "offsets",
