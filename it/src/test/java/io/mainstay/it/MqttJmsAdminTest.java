@@ -119,8 +119,7 @@ class MqttJmsAdminTest {
     void deletedSessionLosesItsConnectionAndQueueAndPublishesItsWill() throws Exception {
         try (var watcher = mqtt();
                 var device = mqtt().will("state", "off", 1, false);
-                var offline = mqtt();
-                var returning = mqtt()) {
+                var offline = mqtt()) {
             watcher.connect("watcher", true);
             watcher.subscribe("state", 0);
             String newSession = offline.resume("dev/1");
@@ -153,7 +152,9 @@ class MqttJmsAdminTest {
                     "the queues' deletion",
                     TIMEOUT,
                     () -> get("queues?name=dev/").get("items").isEmpty());
-            assertThat(returning.resume("dev/1")).isEqualTo(newSession);
+            try (var returning = mqtt()) {
+                assertThat(returning.resume("dev/1")).isEqualTo(newSession);
+            }
         }
     }
 
