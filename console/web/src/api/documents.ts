@@ -1,22 +1,9 @@
-import { call, download, items, type ListQuery, listQuery, name, type Page, ApiError } from "./call";
+import { call, download, items, type ListQuery, listQuery, name, type Page } from "./call";
 import type * as schema from "./schema";
 
 export type DocumentId = Pick<schema.DocumentVersion, "group" | "name">;
 
 const path = (id: DocumentId) => `documents/${name(id.group)}/${name(id.name)}`;
-
-/** Until an upgrade is finalized, the node checks the revision and then rejects a write that carries it. */
-async function endGray(version: schema.DocumentVersion) {
-  const grayPath = `${path(version)}/gray/${name(version.gray!.name)}`;
-  try {
-    await call("DELETE", `${grayPath}?ifRevision=${version.revision}`);
-  } catch (failure) {
-    if (!(failure instanceof ApiError && failure.code === "UNAVAILABLE" && /cluster finalize/.test(failure.message))) {
-      throw failure;
-    }
-    await call("DELETE", grayPath);
-  }
-}
 
 export const documentApi = {
   list: (query: ListQuery) => call<Page<schema.DocumentVersion>>("GET", "documents?" + listQuery(query)),
@@ -33,7 +20,7 @@ export const documentApi = {
   rollBack: (to: schema.DocumentVersion, ifRevision: number) => call<void>("POST", `${path(to)}/versions/${to.revision}?ifRevision=${ifRevision}`),
   promote: (version: schema.DocumentVersion, mainRevision: number) =>
     call<void>("POST", `${path(version)}/gray/${name(version.gray!.name)}/promote?ifRevision=${Math.max(version.revision, mainRevision)}`),
-  endGray,
+  endGray: (version: schema.DocumentVersion) => call<void>("DELETE", `${path(version)}/gray/${name(version.gray!.name)}?ifRevision=${version.revision}`),
   exportZip: (group: string) => download("document-archive?group=" + name(group)),
   importZip: (zip: File, onConflict: string, skipCheck: boolean, dryRun: boolean) =>
     call<schema.ImportedDocuments>("POST", `document-archive?onConflict=${onConflict}&skipCheck=${skipCheck}&dryRun=${dryRun}`, zip),

@@ -98,6 +98,13 @@ class RequestsAcrossReleasesTest {
                         api(upgraded, "GET messaging/groups/billing", "", 200).at("/positions/0");
                 assertThat(position.get("lag").intValue()).isOne();
             }
+            String reset = "PUT messaging/groups/billing/topics/orders";
+            assertThat(
+                            api(upgraded, reset, "{'offsets':[{'partition':0,'offset':0}]}", 409)
+                                    .toString())
+                    .contains("cluster finalize");
+            assertThat(api(upgraded, reset, "{'to':'earliest'}", 200).findValuesAsString("to"))
+                    .containsExactly("0");
         }
     }
 

@@ -52,6 +52,9 @@ public enum Feature {
     /// A coordinator reports the partitions that are assigned to the members of its consumer groups.
     GROUP_ASSIGNMENTS(FormatLevel.V0_5),
 
+    /// An offset reset can give each partition its own offset.
+    PARTITION_OFFSET_RESET(FormatLevel.V0_5),
+
     /// A job that is replaced keeps its last run.
     KEPT_LAST_RUN(FormatLevel.V0_5),
 

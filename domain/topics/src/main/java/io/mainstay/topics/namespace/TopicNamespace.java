@@ -1,5 +1,7 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.kernel.group.Feature;
+import io.mainstay.kernel.group.FeatureGate;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.ConditionalOffsets;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -26,10 +28,16 @@ public record TopicNamespace(
         GroupSettingStore groupSettings,
         ShareGroupDelivery shares,
         GroupQuota groupQuota,
-        GroupOwnership groupOwnership) {
+        GroupOwnership groupOwnership,
+        FeatureGate features) {
 
     public ConsumerGroupAdmin groupAdmin() {
         return groups.admin();
+    }
+
+    /// Returns whether every coordinator can decode a reset with an offset for each partition.
+    public boolean canResetPerPartition() {
+        return features.isEnabled(Feature.PARTITION_OFFSET_RESET);
     }
 
     public ConditionalOffsets conditionalOffsets() {

@@ -142,7 +142,8 @@ public final class TopicNamespaces {
                         namespace,
                         cluster.groupOwners,
                         groups.admin(),
-                        () -> hasLegacyGroups(namespace)));
+                        () -> hasLegacyGroups(namespace)),
+                features);
     }
 
     private boolean hasLegacyGroups(String namespace) {

@@ -196,6 +196,14 @@ final class ConsumerGroupAdminCalls {
                         throw new BadRequestException(
                                 "to", "give either 'to' or 'offsets'", "one of the two");
                     }
+                    if (target == null && !namespace.canResetPerPartition()) {
+                        request.respondError(
+                                409,
+                                "not-moved",
+                                "'offsets' needs a complete upgrade: once all nodes run this release, run 'mainstay cluster finalize'",
+                                "");
+                        return;
+                    }
                     ConsumerGroupAdmin.ResetTarget to =
                             target == null ? perPartition(offsets, topic) : parseTarget(target);
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
