@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -408,11 +410,16 @@ class CompanyLoginClusterTest {
         assertThat(get(node, "/session", basic("dora", Slapd.PASSWORD)).status()).isEqualTo(200);
     }
 
-    @Test
-    void nodeWithoutAMajorityNeitherConfirmsNorDeniesASession() throws Exception {
+    /// A follower remembers its leader, although it no longer hears from it.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeWithoutAMajorityNeitherConfirmsNorDeniesASession(boolean isLeader) throws Exception {
         oidc.putUser("ida", "ops", "no-rotation");
-        NodeProcess alone = cluster.node(1);
-        List<NodeProcess> others = List.of(cluster.node(2), cluster.node(3));
+        int leader =
+                Conditions.awaitValue("the leader", DEADLINE, CompanyLoginClusterTest::metaLeader);
+        NodeProcess alone = cluster.node(isLeader ? leader : leader % 3 + 1);
+        List<NodeProcess> others =
+                cluster.nodes().stream().filter(node -> !node.equals(alone)).toList();
         String session = oidc.signIn(alone.httpUrl(), "ida");
         String unknown = "Bearer session." + "a".repeat(43);
         others.forEach(node -> node.process().pause());
@@ -426,6 +433,16 @@ class CompanyLoginClusterTest {
                 assertThat(response.status()).isEqualTo(503);
                 assertThat(response.body()).contains("reaches no majority");
             }
+            assertThat(
+                            TestHttp.call(
+                                            "GET",
+                                            alone.httpUrl() + "/metrics",
+                                            "",
+                                            "text/plain",
+                                            "Authorization",
+                                            SecuredNode.basic(ROOT))
+                                    .body())
+                    .containsPattern("mainstay_group_served\\{.*group=\"meta\".*} 0");
         } finally {
             others.forEach(node -> node.process().resume());
         }

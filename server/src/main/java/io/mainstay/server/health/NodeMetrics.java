@@ -152,7 +152,7 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .tags(tags)
                 .description("Whether this node leads the raft group")
                 .register(meters);
-        Gauge.builder("mainstay.group.served", group, g -> g.status().role().hasLeader() ? 1 : 0)
+        Gauge.builder("mainstay.group.served", group, g -> g.hasLiveLeader() ? 1 : 0)
                 .description("Whether the raft group has a leader, on this node or another")
                 .tags(tags)
                 .register(meters);

@@ -113,14 +113,14 @@ public final class LoginStore {
     }
 
     private void checkLeader() {
-        if (meta.status().leader() >= 0) {
+        if (meta.hasLiveLeader()) {
             leaderSeenMs = nowMs();
         }
     }
 
     /// Returns whether this node would not learn of a revocation.
     boolean isIsolated() {
-        return nowMs() - leaderSeenMs > MAX_LEADERLESS_MS && meta.status().leader() < 0;
+        return nowMs() - leaderSeenMs > MAX_LEADERLESS_MS && !meta.hasLiveLeader();
     }
 
     /// Ends all sessions and forgets the LDAP users. Durable on return.
